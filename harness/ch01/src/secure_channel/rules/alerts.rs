@@ -36,9 +36,9 @@ pub fn alerts_the_peer(history: &History, evidence: &mut Evidence) -> Verdict {
         let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength]);
         if is_flipped && !matches!(local.final_result(), Some(Err(ChannelError::Tls { .. }))) {
             let happened =
-                format!("the {side} returned the wrong error when a bit of what the {} sent was flipped", side.other());
+                format!("the {side} returned the wrong error when one bit of the {}'s data was flipped", side.other());
             return Err(with_events(
-                Violation::of(titles::TLS_ERROR, happened, "Tls { .. }: a TLS error", describe_received(local)),
+                Violation::of(titles::TLS_ERROR, happened, "the error Tls { .. }", describe_received(local)),
                 [peer.tamper_event, local.final_event()],
             ));
         }
@@ -86,13 +86,9 @@ fn ends_its_stream(history: &History, side: Side, why: &str) -> Verdict {
         return Err(with_events(
             Violation::of(
                 titles::FAILURE_ALERT,
-                format!("the {side} gave up, and left its own stream open; {why}"),
-                "the end of the stream, within 10 ms",
-                format!(
-                    "`open`: {}; `receive`: {}; the stream is still open",
-                    describe_open(local),
-                    describe_last_receive(local)
-                ),
+                format!("the {side} gave up ({why}), but left its own stream open"),
+                "it ends its stream within 10 ms",
+                format!("`open`: {}; `receive`: {}", describe_open(local), describe_last_receive(local)),
             ),
             [local.final_event(), local.last_event()],
         ));
@@ -118,8 +114,8 @@ fn sends_an_alert(history: &History, side: Side) -> Verdict {
         return Err(with_events(
             Violation::of(
                 titles::FAILURE_ALERT,
-                format!("the {side} gave up, and {left}"),
-                "an alert, and the end of the stream, within 10 ms",
+                format!("the {side} gave up, but {left}"),
+                "it sends an alert and ends its stream within 10 ms",
                 format!(
                     "the {}'s `open`: {}; its last `receive`: {}; the stream {stream}",
                     side.other(),

@@ -35,9 +35,9 @@ pub fn no_send_hangs(history: &History, side: Side) -> Verdict {
     let Some(nth) = sent.iter().position(|sent| sent.result.is_none()) else { return Ok(()) };
     let violation = Violation::of(
         titles::of_waiting_send(history, side, sent[nth].at_ms),
-        format!("`send` of the {side}'s message {} has not returned", nth + 1),
-        "it waits for the network and for nothing else",
-        format!("no result in {} ms; in the last {CALL_TIMEOUT_MS} ms no byte was on the wire", sent[nth].took_ms),
+        format!("the {side}'s `send` of message {} never returned", nth + 1),
+        "`send` waits only for the network",
+        format!("no result after {} ms; the wire was idle for the last {CALL_TIMEOUT_MS} ms", sent[nth].took_ms),
     );
     Err(after(sent[nth].event, violation).with_remark_at_ms(
         sent[nth].ended_ms(),
@@ -54,7 +54,7 @@ pub fn nothing_invented(history: &History, from: Side) -> Verdict {
     let candidates = if history.sends_concurrently(from) { usize::MAX } else { 1 };
     for (nth, (message, (_, event))) in (1..).zip(to.received.iter().zip(&to.received_at)) {
         let Some(index) = left.iter().take(candidates).position(|sent| sent == message) else {
-            let happened = format!("message {nth} that the {} received is not what the {from} sent", from.other());
+            let happened = format!("what the {} received as message {nth} is not what the {from} sent", from.other());
             let expected = Vec::from_iter(left.into_iter().take(candidates));
             let equal = |sent: &&[u8]| sent.iter().zip(message).take_while(|(one, other)| one == other).count();
             let alike = expected.iter().map(equal).max().map(|bytes| format!("; its first {bytes} bytes match"));
@@ -109,9 +109,13 @@ fn failure_is_final(history: &History, side: Side) -> Verdict {
     let Some(LaterCall { name, result, at_ms }) = later.iter().find(|call| !matches!(call.result, Some(Err(_)))) else {
         return Ok(());
     };
-    let happened = format!("`{call}` of the {side} failed ({why:?}), and a later `{name}` did not");
-    let violation =
-        Violation::of(titles::FAILURE_IS_FINAL, happened, "an error: the session is over", outcome(result, "Ok(())"));
+    let happened = format!("the {side}'s `{call}` failed ({why:?}), but a later `{name}` did not fail");
+    let violation = Violation::of(
+        titles::FAILURE_IS_FINAL,
+        happened,
+        "an error, because the session is over",
+        outcome(result, "Ok(())"),
+    );
     let words = format!("a later {name} does not fail");
     Err(after(local.final_event(), violation).with_remark_at_ms(failed_ms.max(*at_ms), lane(side), words))
 }
@@ -144,9 +148,9 @@ fn nothing_readable(side: Side, local: &SideHistory) -> Verdict {
     let at_ms = local.handed_ms.get(piece).or(local.handed_ms.last()).copied().unwrap_or(0);
     Err(Violation::of(
         titles::UNREADABLE,
-        format!("anybody who listens on the wire can read what the {side} sends"),
-        "no readable part of a message",
-        format!("a part of {SECRET:?}, which is in every message, is in the bytes that the {side} handed to the wire"),
+        format!("an eavesdropper can read what the {side} sends"),
+        "no part of any message is readable on the wire",
+        format!("the {side}'s bytes contain part of {SECRET:?}, a text that is in every message"),
     )
     .with_remark_at_ms(at_ms, lane(side), "has sent a message in plain text"))
 }

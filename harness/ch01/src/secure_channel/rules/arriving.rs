@@ -25,7 +25,7 @@ pub fn opens(history: &History, side: Side) -> Verdict {
         return open_returns_at_once(history, side);
     }
     let happened = format!("the {side} could not open a channel to a {} that had proven its identity", side.other());
-    let expected = "`open` returns Ok(()): data that arrives with the proof is for `receive`";
+    let expected = "`open` returns Ok(()), and leaves any data that arrives with the handshake for `receive`";
     Err(with_events(Violation::of(titles::OPENS, happened, expected, describe_open(local)), [local.open_event]))
 }
 
@@ -62,12 +62,12 @@ fn handshake_works(history: &History) -> Verdict {
             Violation::of(
                 if local.is_open() { titles::SESSION_LASTS } else { titles::OPENS },
                 format!(
-                    "a second {side} in the same program, with another certificate and opened {idle_ms} ms after it \
-                     was created, had no channel to an honest {}",
+                    "a second {side} in the same program had no working channel to an honest {}; it has another \
+                     certificate, and was opened {idle_ms} ms after its creation",
                     side.other()
                 ),
-                "a session that lasts until it is closed: the other end trusts its certificate, and its handshake \
-                 timeout starts with `open`",
+                "a working session: the other end trusts its certificate, and the handshake timeout starts only when \
+                 `open` is called",
                 format!("`open`: {}; `receive`: {}", describe_open(local), describe_last_receive(local)),
             ),
             [local.final_event()],
@@ -90,7 +90,7 @@ fn session_lasts(history: &History) -> Verdict {
         ),
         "it lasts until both ends have closed it",
         format!(
-            "`receive` of the {first}: {}; of the {}: {}",
+            "the {first}'s `receive`: {}; the {}'s: {}",
             describe_last_receive(local),
             first.other(),
             describe_last_receive(peer)
@@ -110,7 +110,9 @@ fn sends_return(history: &History) -> Verdict {
                 let bytes = sent.message.len();
                 let violation = Violation::of(
                     titles::FITTING_MESSAGE,
-                    format!("`send` of the {side} refused a message of {bytes} bytes, and the limit is {max_bytes}"),
+                    format!(
+                        "the {side}'s `send` refused a message of {bytes} bytes, although the limit is {max_bytes}"
+                    ),
                     "it returns Ok(())",
                     outcome(&sent.result, "Ok(())"),
                 );
@@ -136,7 +138,7 @@ pub fn arrive_whole(history: &History, _: &mut Evidence) -> Verdict {
         let to = history.at(from.other());
         if to.received.len() < wanted.len() {
             let what = format!(
-                "the {} received {} of the {from}'s {} messages",
+                "the {} received only {} of the {from}'s {} messages",
                 from.other(),
                 to.received.len(),
                 wanted.len()
@@ -223,10 +225,10 @@ fn received_at_once(history: &History) -> Verdict {
                 let violation = Violation::of(
                     if was_sending { titles::BOTH_WAYS } else { titles::NO_DELAY },
                     format!(
-                        "`receive` of the {} kept waiting for message {nth}, which the {from} had sent at {sent_ms} ms",
+                        "the {}'s `receive` kept waiting for message {nth}, which the {from} had sent at {sent_ms} ms",
                         from.other()
                     ),
-                    format!("it is received by {latest_ms} ms, since it can be there to be read by {since_ms} ms"),
+                    format!("it is received by {latest_ms} ms, because it could be read from {since_ms} ms on"),
                     format!("it was received at {received_ms} ms"),
                 );
                 return Err(with_events(violation.by_fine_print("At once"), [sent.event, Some(*event)]));
@@ -255,8 +257,8 @@ fn none_left_behind(history: &History) -> Verdict {
                     let violation = Violation::of(
                         titles::HANDED_OVER,
                         format!(
-                            "`send` of the {from}'s message {} returned at {sent_ms} ms, and left it unsent, so \
-                             the {} received it late",
+                            "the {from}'s `send` returned at {sent_ms} ms but left message {} unsent, so the {} \
+                             received it late",
                             nth + 1,
                             from.other()
                         ),
@@ -290,8 +292,8 @@ fn sends_wait_only_for_the_network(history: &History) -> Verdict {
                 if *next_ms > since_ms + busy_ms {
                     let violation = Violation::of(
                         titles::of_waiting_send(history, side, since_ms + busy_ms),
-                        format!("`send` of the {side}'s message {} took {} ms", nth + 1, sent.took_ms),
-                        "it waits for the network and for nothing else",
+                        format!("the {side}'s `send` of message {} took {} ms", nth + 1, sent.took_ms),
+                        "`send` waits only for the network",
                         format!("the network was idle from {} ms to {next_ms} ms", since_ms + busy_ms),
                     );
                     return Err(after(sent.event, violation).with_remark_at_ms(

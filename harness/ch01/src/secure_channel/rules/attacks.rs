@@ -81,14 +81,17 @@ pub fn truncation(history: &History, evidence: &mut Evidence) -> Verdict {
         if *local.final_result() != Some(Err(ChannelError::Truncated)) {
             let (title, did) = match local.final_result() {
                 Some(Ok(())) => (titles::CUT_STREAM, "did not notice that"),
-                Some(Err(_)) => (titles::TRUNCATED_ERROR, "returned another error, although"),
+                Some(Err(_)) => (titles::TRUNCATED_ERROR, "returned the wrong error when"),
                 None => (titles::TRUNCATED_ERROR, "kept waiting, although"),
             };
             return Err(with_events(
                 Violation::of(
                     title,
                     format!("the {side} {did} the stream ended too early"),
-                    format!("{:?}: only a goodbye after a whole message is a clean end", ChannelError::Truncated),
+                    format!(
+                        "{:?}: only a goodbye (`close_notify`) after a whole message is a clean end",
+                        ChannelError::Truncated
+                    ),
                     format!("`open`: {}; {}", describe_open(local), describe_received(local)),
                 ),
                 [history.at(side.other()).tamper_event, local.final_event()],
@@ -105,8 +108,8 @@ pub fn refusal(history: &History, evidence: &mut Evidence) -> Verdict {
         && local.is_open()
     {
         let happened =
-            format!("the {side} opened a channel to a {} that only remembered an earlier session", side.other());
-        let expected = "`open` returns an error: nothing was proven in this session";
+            format!("the {side} opened a channel to a {} that had only resumed an earlier session", side.other());
+        let expected = "`open` returns an error, because the other end did not prove its identity in this session";
         return Err(with_events(
             Violation::of(titles::AUTHENTICATION, happened, expected, describe_open(local)),
             [local.open_event],
@@ -115,7 +118,7 @@ pub fn refusal(history: &History, evidence: &mut Evidence) -> Verdict {
     for side in history.tested_sides() {
         let trusts_nobody = history.entries.contains(&Entry::Lacks { who: side, what: Lack::Authorities });
         let (title, why) = match history.pose(side.other()) {
-            _ if trusts_nobody => (titles::AUTHENTICATION, "though it was given no authority to trust".to_owned()),
+            _ if trusts_nobody => (titles::AUTHENTICATION, "without any authority to check it against".to_owned()),
             Some(pose) => (titles::of_accepted(side.other(), pose), format!("that {pose}")),
             None => continue,
         };
@@ -140,10 +143,10 @@ pub fn refusal(history: &History, evidence: &mut Evidence) -> Verdict {
                 Some(_) => {
                     (titles::TLS_ERROR, format!("the {side} refused a {peer} {why}, but returned the wrong error"))
                 }
-                None => (titles::HANDSHAKE_TIMEOUT, format!("`open` of the {side} kept waiting for a {peer} {why}")),
+                None => (titles::HANDSHAKE_TIMEOUT, format!("the {side}'s `open` kept waiting for a {peer} {why}")),
             };
             return Err(with_events(
-                Violation::of(title, happened, "Tls { .. }: a TLS error", describe_open(local)),
+                Violation::of(title, happened, "the error Tls { .. }", describe_open(local)),
                 [local.open_event],
             ));
         }
@@ -183,16 +186,17 @@ pub fn in_time(history: &History, evidence: &mut Evidence) -> Verdict {
                 false if local.is_open() => (titles::AUTHENTICATION, "succeeded".to_owned()),
                 false => (titles::TIMED_OUT_ERROR, no_timeout),
             };
-            return Err(with_events(
-                Violation::of(
-                    title,
-                    format!("`open` of the {side} {did}, while the {} {pose}", side.other()),
-                    format!("{:?} after {limit_ms} ms", ChannelError::TimedOut),
-                    format!("{} after {} ms", describe_open(local), local.open_took_ms),
-                )
-                .by_fine_print("The timeout"),
-                [local.open_event],
-            ));
+            let violation = Violation::of(
+                title,
+                format!("the {side}'s `open` {did}, with a {} that {pose}", side.other()),
+                format!("{:?} after {limit_ms} ms", ChannelError::TimedOut),
+                format!("{} after {} ms", describe_open(local), local.open_took_ms),
+            );
+            // The fine print says how early a timeout may come, and that arriving bytes don't postpone it.
+            let is_by_fine_print =
+                title == titles::NO_EARLY_TIMEOUT || (title == titles::HANDSHAKE_TIMEOUT && !is_silent);
+            let violation = if is_by_fine_print { violation.by_fine_print("The timeout") } else { violation };
+            return Err(with_events(violation, [local.open_event]));
         }
     }
     Ok(())
@@ -208,12 +212,12 @@ pub fn tampering_ends_it(history: &History, evidence: &mut Evidence) -> Verdict 
         let peer = history.at(side.other());
         let (title, happened) = match peer.tampered.first() {
             Some(Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength) => {
-                (titles::FLIPPED_BIT, "a bit of what the other end sent was flipped")
+                (titles::FLIPPED_BIT, "one bit was flipped in transit")
             }
-            Some(Tamper::Repeat) => (titles::NO_REPLAY, "what the other end sent came twice"),
-            Some(Tamper::Lose) => (titles::REMOVED_MESSAGE, "a message of the other end was taken off the wire"),
+            Some(Tamper::Repeat) => (titles::NO_REPLAY, "the other end's data arrived twice"),
+            Some(Tamper::Lose) => (titles::REMOVED_MESSAGE, "one of the other end's messages was removed in transit"),
             Some(Tamper::Forge) => {
-                (titles::REMOVED_MESSAGE, "a message of the other end was replaced by a goodbye in plain text")
+                (titles::REMOVED_MESSAGE, "one of the other end's messages was replaced by an unencrypted goodbye")
             }
             // Bytes after the goodbye may be ignored or be an error (fine print), so `receive` only has to return.
             Some(Tamper::Junk) => return ends_at_once(history, side),
@@ -229,7 +233,7 @@ pub fn tampering_ends_it(history: &History, evidence: &mut Evidence) -> Verdict 
             return Err(with_events(
                 Violation::of(
                     title,
-                    format!("{happened}, and the {side} did not end the session with an error"),
+                    format!("{happened}, but the {side} did not end the session with an error"),
                     format!("no more than {}; then an error", describe_messages(&sent)),
                     describe_received(local),
                 ),
@@ -243,8 +247,8 @@ pub fn tampering_ends_it(history: &History, evidence: &mut Evidence) -> Verdict 
             return Err(with_events(
                 Violation::of(
                     titles::NOTICED_AT_ONCE,
-                    format!("{happened}, and the {side} noticed only when something else came"),
-                    "an error, even if nothing comes after it",
+                    format!("{happened}, but the {side} did not notice until more data arrived"),
+                    "an error at once, even if no more data arrives",
                     format!(
                         "{} at {} ms; the {} said goodbye at {} ms",
                         describe_last_receive(local),
@@ -275,7 +279,7 @@ pub fn no_replay(history: &History, evidence: &mut Evidence) -> Verdict {
         let recording = format!("a recording of what the {of} had sent");
         let happened = match local.opened {
             Some(_) => format!("a new {side} mistook {recording} for the {of} itself"),
-            None => format!("`open` of a new {side} kept waiting after {recording}"),
+            None => format!("a new {side}'s `open` kept waiting after it received {recording}"),
         };
         return Err(with_events(
             Violation::of(
@@ -303,7 +307,10 @@ pub fn limit_holds(history: &History, evidence: &mut Evidence) -> Verdict {
             let bytes = sent.message.len();
             let expected = ChannelError::TooLong { bytes };
             if sent.result != Some(Err(expected.clone())) {
-                let happened = format!("the {side} was given a message of {bytes} bytes, and the limit is {max_bytes}");
+                let happened = format!(
+                    "the {side}'s `send` did not return the right error for a message of {bytes} bytes, although the \
+                     limit is {max_bytes}"
+                );
                 let title =
                     if matches!(sent.result, Some(Err(_))) { titles::TOO_LONG_ERROR } else { titles::MESSAGE_LIMIT };
                 let violation =
@@ -346,8 +353,11 @@ fn refuses_announced_length(history: &History, side: Side, bytes: u32) -> Verdic
         return Err(with_events(
             Violation::of(
                 title,
-                format!("the {side} was told that {bytes} bytes would come, and the limit is {max_bytes}"),
-                format!("{expected:?}, without waiting for them"),
+                format!(
+                    "the {side} did not return the right error at once when a message of {bytes} bytes was announced; \
+                     the limit is {max_bytes}"
+                ),
+                format!("{expected:?}, without waiting for the message"),
                 format!("{} at {} ms", describe_received(local), local.end_ms),
             ),
             [announced, local.last_event()],

@@ -44,15 +44,15 @@ fn receiving_ends_cleanly(history: &History, side: Side) -> Verdict {
         let (happened, expected) = if history.setup.is_tested(side) {
             (
                 format!(
-                    "`receive` of the {side} ended at {} ms, although the {from} had not closed the channel",
+                    "the {side}'s `receive` ended at {} ms, although the {from} had not closed the channel",
                     local.end_ms
                 ),
-                format!("it waits for what the {from} still sends"),
+                format!("it keeps waiting for messages from the {from}"),
             )
         } else {
             (
-                format!("the {from} ended its direction to the {side} before its `close` was called"),
-                format!("it stays open, whatever the {side} has closed"),
+                format!("the {from} ended its stream to the {side} before its `close` was called"),
+                format!("that stream stays open, even if the {side} has closed its own"),
             )
         };
         let title = if local.had_closed() { titles::CLEAN_CLOSE } else { titles::SESSION_LASTS };
@@ -88,7 +88,7 @@ fn receiving_ends_cleanly(history: &History, side: Side) -> Verdict {
 fn close_finishes_the_wire(history: &History, side: Side) -> Verdict {
     let local = history.at(side);
     if local.closed != Some(Ok(())) {
-        let what = format!("nothing had failed, but `close` of the {side} did not return Ok(())");
+        let what = format!("the {side}'s `close` did not return Ok(()), although nothing had failed");
         return Err(Violation::of(titles::CLOSE_SUCCEEDS, what, "Ok(())", outcome(&local.closed, "Ok(())"))
             .with_remark_at_ms(local.close_ms, lane(side), "this close does not succeed"));
     }
@@ -100,8 +100,8 @@ fn close_finishes_the_wire(history: &History, side: Side) -> Verdict {
     if local.ended_ms.is_none_or(|ended_ms| ended_ms > latest_ms) {
         let violation = Violation::of(
             if local.ended_ms.is_some() { titles::CLOSE_DOES_NOT_WAIT } else { titles::CLEAN_CLOSE },
-            format!("the {side} closed the channel at {} ms, and did not finish the wire", local.close_ms),
-            format!("its direction of the stream ends, without waiting for the {}", side.other()),
+            format!("the {side} closed the channel at {} ms, but did not finish the wire in time", local.close_ms),
+            format!("its outgoing stream ends, without waiting for the {}", side.other()),
             match local.ended_ms {
                 Some(ended_ms) => format!("it ended at {ended_ms} ms"),
                 None => "it never ended".to_owned(),
@@ -124,7 +124,9 @@ fn refuses_after_close(history: &History, side: Side) -> Verdict {
         let is_too_long = bytes > history.setup.limits.max_message_bytes
             && matches!(sent.result, Some(Err(ChannelError::TooLong { .. })));
         if sent.result != Some(Err(ChannelError::Closed)) && !is_too_long {
-            let what = format!("the {side} was given a message of {bytes} bytes after it had closed the channel");
+            let what = format!(
+                "the {side}'s `send` of {bytes} bytes did not return `Closed`, although the channel was closed"
+            );
             let violation = Violation::of(
                 titles::SEND_AFTER_CLOSE,
                 what,

@@ -95,9 +95,9 @@ fn returns_at_once(history: &History, side: Side, returned: Returned<'_>, called
         return Ok(());
     }
     let happened = if arrived_ms == Some(since_ms) {
-        format!("the last data for the {side} arrived at {since_ms} ms, and `{name}` kept waiting")
+        format!("the last data for the {side} arrived at {since_ms} ms, but its `{name}` kept waiting")
     } else {
-        format!("`{name}` of the {side} kept waiting from {since_ms} ms on, although no more data arrived")
+        format!("the {side}'s `{name}` kept waiting from {since_ms} ms on, although no more data arrived")
     };
     let violation = Violation::of(
         titles::AT_ONCE,
@@ -105,8 +105,10 @@ fn returns_at_once(history: &History, side: Side, returned: Returned<'_>, called
         format!("it returns by {latest_ms} ms"),
         match result {
             Some(_) => format!("it returned at {at_ms} ms: {}", outcome(result, "no error")),
-            None => format!("it still waits at {at_ms} ms; {}", describe_progress(history, side)),
+            None => format!("it was still waiting at {at_ms} ms; {}", describe_progress(history, side)),
         },
     );
-    Err(with_events(violation.by_fine_print("At once"), [event]))
+    // A call that never returns is wrong however its time is counted.
+    let violation = if result.is_some() { violation.by_fine_print("At once") } else { violation };
+    Err(with_events(violation, [event]))
 }

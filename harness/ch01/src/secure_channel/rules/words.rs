@@ -37,7 +37,7 @@ pub fn describe_messages(messages: &[impl AsRef<[u8]>]) -> String {
 /// The result of a call, in words. `success` is the text for success.
 pub fn outcome(result: &Option<Result<(), ChannelError>>, success: &str) -> String {
     match result {
-        None => "nothing for a long time".to_owned(),
+        None => "no result".to_owned(),
         Some(Ok(())) => success.to_owned(),
         Some(Err(error)) => format!("{error:?}"),
     }
@@ -75,5 +75,5 @@ pub fn describe_open(side: &SideHistory) -> String {
 
 /// The result of the last `receive`, in words.
 pub fn describe_last_receive(side: &SideHistory) -> String {
-    outcome(&side.end, "None, the clean end")
+    outcome(&side.end, "None (a clean end)")
 }

@@ -44,17 +44,17 @@ pub fn answered(title: &'static str, history: &History, query: &QueryRecord) -> 
         _ => (table::brief(&expected), got.to_string()),
     };
     let what = match got {
-        Outcome::Returned(Ok(_)) => "got a wrong answer".to_owned(),
+        Outcome::Returned(Ok(_)) => "returned a wrong answer".to_owned(),
         Outcome::Returned(Err(error)) => format!("failed with {error:?}, although it could have been answered"),
-        Outcome::Never => "got no answer".to_owned(),
+        Outcome::Never => "never returned".to_owned(),
     };
     let select = &query.query.select;
     let violation = if history.table.values().all(Vec::is_empty) {
         let lacking = if history.table.is_empty() { "partitions" } else { "rows" };
         // Without rows the answer does not depend on the filter, so the sentence leaves it out.
-        let happened = format!("the table has no {lacking}, and the query for {} {what}", QueryText(select, &[]));
+        let happened = format!("the table has no {lacking}, and the query for `{}` {what}", QueryText(select, &[]));
         let why = match select {
-            Select::Groups { by: None, .. } => ": without `by` there is one group, even of no rows",
+            Select::Groups { by: None, .. } => ": without `by` there is always one group, even if there are no rows",
             _ => "",
         };
         Violation::of(title, happened, wanted + why, actual).by_fine_print(LIMITS_OF_THE_DATA)
@@ -84,7 +84,7 @@ fn describe_difference(expected: &[Row], actual: &[Row]) -> (String, String) {
             return table::show(rows);
         }
         let some = table::show(&rows[equal..rows.len().min(equal + SHOWN)]);
-        format!("{}; sorted, from row {} on: {some}", plural(rows.len() as u64, "row"), equal + 1)
+        format!("{}; in sorted order, starting at row {}: {some}", plural(rows.len() as u64, "row"), equal + 1)
     };
     (describe(&expected), describe(&actual))
 }
@@ -150,7 +150,8 @@ pub fn rows_count_once(history: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count(ANSWERED);
         return Ok(());
     }
-    let happened = format!("{} reported {got} rows, but {wanted} pass the filter", describe_query(&query.query));
+    let happened =
+        format!("the answer to {} covers {got} rows, but {wanted} pass the filter", describe_query(&query.query));
     let (expected, actual) = describe_difference(&expected, rows);
     Err(Violation::of(titles::EACH_ROW_ONCE, happened, expected, actual).at(query.ended))
 }
@@ -216,12 +217,14 @@ pub fn complete_or_refused(too_slow_title: &'static str, history: &History, evid
     let (id, happened) = match (&query.outcome, missing) {
         (Outcome::Returned(Err(error)), _) => {
             let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
-            (*id, format!("{} ended with {error:?}, which is not true", describe_query(&query.query)))
+            (*id, format!("{} failed with {error:?}, but that error does not apply", describe_query(&query.query)))
         }
         // A planner need not ask for what it can know, for example that no row can pass the filter.
         (Outcome::Returned(Ok(rows)), _) if table::same(rows, &expected(history, query)) => return Ok(()),
-        (Outcome::Never, Some(id)) => (id, format!("{} got no answer", describe_query(&query.query))),
-        (_, Some(id)) => (id, format!("{} was answered without partition {}", describe_query(&query.query), id.0)),
+        (Outcome::Never, Some(id)) => (id, format!("{} never returned", describe_query(&query.query))),
+        (_, Some(id)) => {
+            (id, format!("{} returned an answer without partition {}", describe_query(&query.query), id.0))
+        }
         // Another rule checks answers that are wrong although all partitions arrived.
         _ => return Ok(()),
     };
@@ -231,7 +234,7 @@ pub fn complete_or_refused(too_slow_title: &'static str, history: &History, evid
     let title = if is_answered && is_too_slow { too_slow_title } else { titles::NO_PARTIAL_ANSWER };
     let states: Vec<String> = holders.map(|region| describe_region(history, query, *region)).collect();
     let states = if states.is_empty() { "no region has a replica".to_owned() } else { states.join(", ") };
-    let wanted = format!("a complete answer, or an error that is true: for partition {}, {states}", id.0);
+    let wanted = format!("a complete answer, or an accurate error (partition {}: {states})", id.0);
     Err(Violation::of(title, happened, wanted, query.outcome.to_string()).at(query.ended))
 }
 
@@ -240,7 +243,7 @@ fn describe_region(history: &History, query: &QueryRecord, region: Region) -> St
     let within_ms = history.catalog.answers_within_ms[&region];
     match failed_ms(history, region).filter(|ms| *ms <= query.took_ms) {
         Some(ms) => format!("{region} had failed at {} ms", query.run_ms(ms)),
-        None => format!("{region} had not failed and answers within {within_ms} ms"),
+        None => format!("{region} had not failed and replies within {within_ms} ms"),
     }
 }
 
@@ -290,7 +293,7 @@ mod tests {
     fn an_empty_table_is_named_with_the_fine_print_that_allows_it() {
         for (partitions, lacking) in [(Vec::new(), "partitions"), (vec![Vec::new()], "rows")] {
             let violation = no_row_for_a_count(partitions);
-            let happened = format!("the table has no {lacking}, and the query for count got a wrong answer");
+            let happened = format!("the table has no {lacking}, and the query for `count` returned a wrong answer");
             assert_eq!(violation.happened, happened);
             assert_eq!(referenced_title(&violation.expected), Some("Limits of the data"));
         }
@@ -299,7 +302,7 @@ mod tests {
     #[test]
     fn over_a_table_with_rows_the_filter_is_named_and_no_fine_print() {
         let violation = no_row_for_a_count(vec![vec![StoredRow::default()]]);
-        assert_eq!(violation.happened, "the query for count where items <= 1 got a wrong answer");
+        assert_eq!(violation.happened, "the query for `count where items <= 1` returned a wrong answer");
         assert_eq!(referenced_title(&violation.expected), None);
     }
 }

@@ -37,11 +37,14 @@ pub fn at_home(history: &History, evidence: &mut Evidence) -> Verdict {
             continue;
         };
         let price = history.catalog.price(sub.region, home);
-        let how = if sub.reply.is_some() { "read" } else { "asked for" };
+        let how = if sub.reply.is_some() { "read" } else { "requested" };
         let violation = Violation::of(
             titles::AT_HOME,
-            format!("partition {} was {how} in {}, although {home} has it", partition.0, sub.region),
-            format!("{home} is asked for partition {}, at no cost, and no other region is", partition.0),
+            format!(
+                "partition {} was {how} from {}, although the home region, {home}, has a replica",
+                partition.0, sub.region
+            ),
+            format!("partition {} is read only from {home}, which is free", partition.0),
             format!("{} was asked for {}, at {price} p$ per byte", sub.region, show(&sub.subquery.partitions)),
         );
         return Err(at_subquery(violation, query, sub));
@@ -64,11 +67,11 @@ pub fn results_only(history: &History, _: &mut Evidence) -> Verdict {
             let allowed_rows = result_rows(history, &query.query, sub);
             let width = table::values_needed(select);
             let why = match select {
-                Select::Rows(_) => "because no more pass the filter",
+                Select::Rows(_) => "those that pass the filter",
                 Select::Groups { .. } => "one for each group",
             };
             let request = QueryText(&sub.subquery.select, &sub.subquery.filter);
-            let sent = format!("{} with {} in all", plural(reply.rows, "row"), plural(reply.values, "value"));
+            let sent = format!("{} with {} in total", plural(reply.rows, "row"), plural(reply.values, "value"));
             let title = match (select, &sub.subquery.select) {
                 (Select::Groups { .. }, Select::Rows(_)) => titles::AGGREGATES,
                 (Select::Rows(_), _) if reply.rows > allowed_rows && sub.subquery.filter != query.query.filter => {
@@ -78,9 +81,9 @@ pub fn results_only(history: &History, _: &mut Evidence) -> Verdict {
             };
             let violation = Violation::of(
                 title,
-                format!("{} sent {sent} across the border for {}", sub.region, describe_query(&query.query)),
-                format!("at most {}, {why}, with {} each", plural(allowed_rows, "row"), plural(width, "value")),
-                format!("{sent}: it was asked for {request}"),
+                format!("{} sent more data than needed for {}", sub.region, describe_query(&query.query)),
+                format!("at most {} ({why}), with {} each", plural(allowed_rows, "row"), plural(width, "value")),
+                format!("{sent}, in reply to a subquery for `{request}`"),
             );
             return Err(match reply.arrival {
                 Some(event) => violation.at(event),
@@ -124,7 +127,7 @@ fn describe_replies(costs: &[ReplyCost], region: Region) -> Option<String> {
     let count = replies().count() as u64;
     let bytes: u64 = replies().map(|reply| reply.bytes).sum();
     let paid: u64 = replies().map(|reply| reply.picodollars).sum();
-    (count > 0).then(|| format!("{region} sent {bytes} bytes for {paid} p$ ({})", plural(count, "answer")))
+    (count > 0).then(|| format!("{region} sent {bytes} bytes for {paid} p$ ({})", plural(count, "response")))
 }
 
 /// Checks that the bill is at most `factor` times the cost of the best choice of replicas.
@@ -154,18 +157,14 @@ fn within_budget(history: &History, best: &Best, factor: u64) -> Verdict {
     let sent = Region::ALL.iter().filter_map(|region| describe_replies(&costs, *region));
     let violation = Violation::of(
         title,
+        format!("the query cost {cost} p${each}, but {} p$ would have been enough", best.picodollars),
         format!(
-            "{} cost {cost} p${each}, but {} p$ would have been enough",
-            describe_query(&query.query),
-            best.picodollars
-        ),
-        format!(
-            "at most {factor} times {} p$, the cost of asking {}; a byte to {home} costs {}",
+            "at most {factor} times {} p$, the cost of asking {} (a byte costs {})",
             best.picodollars,
             placement.join(" and "),
             prices.join(" and ")
         ),
-        format!("{cost} p${each}: {}", sent.collect::<Vec<_>>().join("; ")),
+        sent.collect::<Vec<_>>().join("; "),
     );
     let violation = if has_failed { violation.by_fine_print("The best detour") } else { violation };
     Err(at_the_whole_bill(violation, history, query))

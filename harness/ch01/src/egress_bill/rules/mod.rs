@@ -30,7 +30,7 @@ pub const READ_AT_HOME: &str = "a partition is read at home";
 
 /// Names a query in a failure report.
 fn describe_query(query: &Query) -> String {
-    format!("the query for {}", QueryText(&query.select, &query.filter))
+    format!("the query for `{}`", QueryText(&query.select, &query.filter))
 }
 
 /// The query that the schedule is about, as opposed to earlier and concurrent ones. `None` if shrinking has removed it

@@ -45,8 +45,8 @@ pub fn at_once(history: &History, _: &mut Evidence) -> Verdict {
             "{} was asked {} ms after the query began, although no region had just failed",
             late.region, late.at_ms
         ),
-        "all regions are asked when the query begins, and later only when a region fails",
-        format!("{} was asked at {} ms{before}", late.region, query.run_ms(late.at_ms)),
+        "every subquery is sent when the query begins, or right after a region fails",
+        format!("a subquery at {} ms{before}", query.run_ms(late.at_ms)),
     );
     Err(at_subquery(violation, query, late))
 }
@@ -67,6 +67,7 @@ pub fn in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count(HURRIED);
         return Ok(());
     }
+    let too_slow = if slow.is_empty() { String::new() } else { format!(" ({})", slow.join(", ")) };
     let title = if history.subqueries.iter().any(|sub| !is_fast_enough(history, sub.region, deadline_ms)) {
         titles::TOO_SLOW
     } else if query.took_ms > deadline_ms {
@@ -76,8 +77,8 @@ pub fn in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     };
     let violation = Violation::of(
         title,
-        format!("{} had no answer within {deadline_ms} ms; {}", describe_query(&query.query), slow.join(", ")),
-        format!("an answer within {deadline_ms} ms, from regions that are fast enough"),
+        format!("{} was not answered within its deadline of {deadline_ms} ms", describe_query(&query.query)),
+        format!("an answer in time, from regions that are fast enough{too_slow}"),
         format!("{} after {} ms", query.outcome, query.took_ms),
     );
     Err(violation.at(query.overdue.unwrap_or(query.ended)))
@@ -119,19 +120,21 @@ fn detour(history: &History, query: &QueryRecord, sub: &SubqueryRecord, failed_m
     if candidates.is_empty() || failover_ms.is_some_and(|ms| ms <= failed_ms + TOLERANCE_MS) {
         return Ok(());
     }
-    let asked = failover_ms
-        .map_or("never asked for elsewhere".to_owned(), |ms| format!("asked for elsewhere at {} ms", query.run_ms(ms)));
+    let asked = match failover_ms {
+        Some(ms) => format!("not requested from another region until {} ms", query.run_ms(ms)),
+        None => "never requested from another region".to_owned(),
+    };
     let within_ms = history.catalog.answers_within_ms[&sub.region];
     let failed_ms = query.run_ms(failed_ms);
     let violation = Violation::of(
         titles::DETOUR_AT_ONCE,
-        format!("{} had failed at {failed_ms} ms, and partition {} was {asked}", sub.region, id.0),
+        format!("{} failed at {failed_ms} ms, but partition {} was {asked}", sub.region, id.0),
         format!(
-            "{} is asked for it at {failed_ms} ms, without waiting for other replies; silence means failure after \
-             {within_ms} ms",
-            candidates.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ")
+            "a subquery to {} at {failed_ms} ms; {} counts as failed after an error or {within_ms} ms of silence",
+            candidates.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or "),
+            sub.region
         ),
-        format!("{asked}; the query ended at {} ms", query.run_ms(query.took_ms)),
+        format!("no such subquery in time; the query ended at {} ms", query.run_ms(query.took_ms)),
     );
     Err(match failover {
         Some(failover) => at_subquery(violation, query, failover),
@@ -161,13 +164,13 @@ pub fn ends_by_its_deadline(query: &QueryRecord) -> Verdict {
         return Ok(());
     }
     let (title, when) = match deadline_ms == query.query.deadline_ms {
-        true => (titles::DEADLINE, "at its deadline".to_owned()),
-        false => (titles::ENDS, format!("after {deadline_ms} ms")),
+        true => (titles::DEADLINE, "by its deadline".to_owned()),
+        false => (titles::ENDS, format!("within {deadline_ms} ms")),
     };
     let violation = Violation::of(
         title,
-        format!("{} was not over {when}", describe_query(&query.query)),
-        format!("an answer or an error after at most {deadline_ms} ms"),
+        format!("{} did not return {when}", describe_query(&query.query)),
+        format!("an answer or an error within {deadline_ms} ms"),
         format!("{} after {} ms", query.outcome, query.took_ms),
     );
     Err(violation.at(query.overdue.unwrap_or(query.ended)))

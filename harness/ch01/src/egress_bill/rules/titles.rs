@@ -20,7 +20,7 @@ pub const TOO_SLOW: &str = "a_region_too_slow_for_the_deadline_is_avoided";
 pub const NOT_ENOUGH_TIME: &str = "a_query_without_enough_time_is_refused";
 
 // Sentences of the contract that have no check of their own.
-pub const RESULTS_ONLY: &str = "Only results cross a border";
+pub const RESULTS_ONLY: &str = "Only results leave their region";
 pub const REPLICAS_ONLY: &str = "A region is asked only for the replicas that it holds";
 pub const AT_ONCE: &str = "A subquery that has nothing to wait for is sent at once";
 pub const NOT_ASKED_AGAIN: &str = "A region that has failed is not asked again";

@@ -58,7 +58,7 @@ fn shared_bill(history: &History, main: &QueryRecord) -> Verdict {
     let Some(max_cost) = queries.map(bound).sum::<Option<u64>>().filter(|max_cost| cost > *max_cost) else {
         return Ok(());
     };
-    let happened = format!("{} queries that ran together cost {cost} p$", history.starts_ms.len());
+    let happened = format!("{} concurrent queries together cost more than allowed", history.starts_ms.len());
     let expected =
         format!("at most {max_cost} p$: {factor} times the cost of the best choice of replicas for each query");
     let title = if failed { titles::DETOUR_BILL } else { titles::BILL };
@@ -100,8 +100,9 @@ fn outcome_is_right(history: &History, query: &QueryRecord, dead: &BTreeSet<Regi
         Outcome::Returned(Ok(_)) => answered(titles::ANSWER, history, query)?,
         Outcome::Returned(Err(error)) if explained(error) => {}
         Outcome::Returned(Err(error)) if may_fail() => {
-            let happened = format!("{} ended with {error:?}, which is not true", describe_query(&query.query));
-            let expected = "a complete answer, or an error that is true";
+            let happened =
+                format!("{} failed with {error:?}, but that error does not apply", describe_query(&query.query));
+            let expected = "a complete answer, or an accurate error";
             return Err(
                 Violation::of(titles::NO_PARTIAL_ANSWER, happened, expected, query.outcome.to_string()).at(query.ended)
             );
@@ -143,7 +144,7 @@ fn regions_are_eligible(history: &History, _: &mut Evidence) -> Verdict {
             }
             _ if sub.at_ms + within_ms > deadline_ms => {
                 let left_ms = deadline_ms.saturating_sub(sub.at_ms);
-                (titles::TOO_SLOW, format!("it may take {within_ms} ms, and {left_ms} ms were left"))
+                (titles::TOO_SLOW, format!("it may take {within_ms} ms and only {left_ms} ms were left"))
             }
             _ => continue,
         };
@@ -154,7 +155,7 @@ fn regions_are_eligible(history: &History, _: &mut Evidence) -> Verdict {
         let violation = Violation::of(
             title,
             format!("{region} was asked at {} ms, although {why}", query.run_ms(sub.at_ms)),
-            "a region that holds a replica, has not failed in this query and answers within the time that is left",
+            "subqueries go only to regions that hold a replica, have not failed in this query, and can reply in time",
             format!("{region} was asked for {}{deadline}", show(ids)),
         );
         return Err(at_subquery(violation, query, sub));

@@ -30,7 +30,7 @@ pub fn is_framed(make: &NewCodec, Value(reading): &Value, evidence: &mut Evidenc
     if let Some(differs) = hex::first_difference(&frame, &expected) {
         return Err(Violation::of(
             titles::FRAME_LAYOUT,
-            format!("the frame differs from the contract's frame from offset {differs} on"),
+            format!("your frame differs from the contract's format, starting at offset {differs}"),
             format!("length, {} bytes of payload, checksum:\n{}", payload.len(), hex::dump(&expected, Some(differs))),
             hex::dump(&frame, Some(differs)),
         ));
@@ -128,12 +128,21 @@ fn compare(
     }
     let why = match (stream.whole.get(nth), stream.error) {
         (Some((_, end)), _) => format!("; frame {} is complete after {end} bytes", nth + 1),
-        (None, Some((_, due))) => format!("; the error of frame {} is due after {due} bytes", nth + 1),
+        (None, Some((_, due))) => format!("; the error for frame {} is due after {due} bytes", nth + 1),
         (None, None) => String::new(),
+    };
+    let what = match (actual, expected) {
+        (None, _) => "nothing, although a result was due",
+        (Some(_), None) => "a result, although none was due",
+        (Some(_), Some(_)) => "the wrong result",
     };
     let violation = Violation::of(
         title_of_result(actual, expected, nth, stream),
-        format!("after {arrived} of the bytes had arrived, {} came out as result number {}", describe(actual), nth + 1),
+        format!(
+            "after {} of the stream and {}, `next` returned {what}",
+            plural(arrived as u64, "byte"),
+            plural(nth as u64, "earlier result")
+        ),
         describe(expected) + &why,
         describe(actual),
     );
@@ -211,8 +220,8 @@ pub fn stays_broken(make: &NewCodec, stream: &Stream, evidence: &mut Evidence) -
             let actual = next.unwrap_or_else(|error| format!("the error {error}"));
             return Err(Violation::of(
                 title,
-                format!("after the error {error}, the connection returned {actual}"),
-                format!("the error {error} again, because nobody knows any more where a frame begins"),
+                "`next` returned a final error, but a later call returned something else",
+                format!("the error {error} again, because the receiver can no longer tell where a frame begins"),
                 actual,
             ));
         }
@@ -230,7 +239,7 @@ pub fn skips_bad_payloads(make: &NewCodec, stream: &Stream, evidence: &mut Evide
             if outputs.iter().any(Result::is_err) { ", after a payload that was not a valid reading" } else { "" };
         return Err(Violation::of(
             titles::CLEAN_END,
-            format!("the connection ended between two frames{after}, but an error was reported"),
+            format!("the connection ended between two frames{after}, but `finish` returned an error"),
             "Ok(())",
             format!("{end:?}"),
         ));
@@ -262,7 +271,7 @@ pub fn reports_a_cut_stream(make: &NewCodec, stream: &Stream, evidence: &mut Evi
     if end != Ok(()) {
         return Err(Violation::of(
             titles::CLEAN_END,
-            format!("the connection ended after {begun} bytes, between two frames, but an error was reported"),
+            format!("the connection ended after {begun} bytes, between two frames, but `finish` returned an error"),
             "Ok(())",
             format!("{end:?}"),
         ));
@@ -295,7 +304,7 @@ pub fn holds_little(hold: &MeasureMemory, stream: &Stream, evidence: &mut Eviden
                     "after {} of a stream, with nothing left to return, the receiver held {held_kib} KiB",
                     plural(arrived as u64, "byte")
                 ),
-                format!("at most {} KiB, that is {HELD_BYTES} bytes", HELD_BYTES / 1024),
+                format!("at most {} KiB ({HELD_BYTES} bytes)", HELD_BYTES / 1024),
                 format!("{held_kib} KiB"),
             ));
         }

@@ -32,10 +32,10 @@ pub fn survives_the_round_trip(make: &NewCodec, Value(reading): &Value, evidence
     let bytes = codec.encode(reading);
     let read = codec.decode(&bytes);
     if !read.as_ref().is_ok_and(|read| peer::same(read, reading)) {
-        let wrote = format!("{}\nfrom the bytes that it was encoded to:\n{}", describe(&read), hex::dump(&bytes, None));
+        let wrote = format!("{}\ndecoded from these bytes:\n{}", describe(&read), hex::dump(&bytes, None));
         return Err(Violation::of(
             titles::ROUND_TRIP,
-            "what was read is not what was written",
+            "encoding a reading and then decoding it did not give the same reading back",
             reading.to_string(),
             wrote,
         ));
@@ -55,14 +55,14 @@ pub fn peer_reads(make: &NewCodec, Value(reading): &Value, evidence: &mut Eviden
     let read = peer::decode(&bytes);
     if !read.as_ref().is_ok_and(|read| peer::same(read, reading)) {
         let actual = match &read {
-            Ok(read) => format!("it reads {read}"),
-            Err(reason) => format!("it refuses: {reason}"),
+            Ok(read) => format!("prost reads {read}"),
+            Err(reason) => format!("prost refuses the bytes: {reason}"),
         };
         let prost = peer::encode(reading);
         let differs = hex::first_difference(&bytes, &prost);
         return Err(Violation::of(
             titles::PEER_READS,
-            "another implementation of Protocol Buffers (prost) does not read what you wrote",
+            "prost, another implementation of Protocol Buffers, did not decode your bytes to the original reading",
             format!("{reading}\nwhich prost writes as:\n{}", hex::dump(&prost, differs)),
             format!("{actual}\nYou wrote:\n{}", hex::dump(&bytes, differs)),
         ));
@@ -81,7 +81,7 @@ pub fn is_exact(make: &NewCodec, Value(reading): &Value, evidence: &mut Evidence
         let has_the_meaning = peer::decode(&bytes).is_ok_and(|read| peer::same(&read, reading));
         return Err(Violation::of(
             if has_the_meaning { titles::ONE_ENCODING } else { titles::VARINTS },
-            format!("the bytes differ from the contract's encoding from offset {differs} on"),
+            format!("your bytes differ from the contract's encoding, starting at offset {differs}"),
             hex::dump(&prost, Some(differs)),
             hex::dump(&bytes, Some(differs)),
         ));
@@ -104,7 +104,7 @@ pub fn is_canonical(make: &NewCodec, Value(reading): &Value, evidence: &mut Evid
         return Err(Violation::of(
             titles::ONE_ENCODING,
             format!(
-                "the bytes have the right meaning, but differ from the contract's encoding from offset {differs} on"
+                "your bytes decode correctly, but differ from the contract's encoding, starting at offset {differs}"
             ),
             hex::dump(&prost, Some(differs)),
             hex::dump(&bytes, Some(differs)),
@@ -126,8 +126,8 @@ fn is_read_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Verdic
     let read = codec.decode(&input.bytes);
     if !read.as_ref().is_ok_and(|read| peer::same(read, reading)) {
         let happened = match &read {
-            Ok(_) => "valid bytes were read as something else".to_owned(),
-            Err(error) => format!("valid bytes were refused: {error}"),
+            Ok(_) => "`decode` returned the wrong reading for valid bytes",
+            Err(_) => "`decode` refused valid bytes",
         };
         return Err(Violation::of(titles::of_misread(&input.bytes), happened, reading.to_string(), describe(&read)));
     }
@@ -166,10 +166,8 @@ fn is_refused_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Ver
     let read = codec.decode(&input.bytes);
     if !read.as_ref().is_err_and(|error| any_of.contains(&error.fault)) {
         let (title, happened) = match &read {
-            Ok(_) => (titles::of_accepted(any_of[0]), "bad bytes were accepted as a reading".to_owned()),
-            Err(error) => {
-                (titles::RIGHT_ERROR, format!("bad bytes were refused for the wrong reason, {:?}", error.fault))
-            }
+            Ok(_) => (titles::of_accepted(any_of[0]), "`decode` accepted invalid bytes"),
+            Err(_) => (titles::RIGHT_ERROR, "`decode` refused invalid bytes, but with the wrong error"),
         };
         let names: Vec<String> = any_of.iter().map(|fault| format!("{fault:?}")).collect();
         return Err(Violation::of(
@@ -214,7 +212,7 @@ pub fn is_harmless(make: &NewCodec, input: &Input, evidence: &mut Evidence) -> V
         (Expected::Reading(_), _) => is_read_by(&*codec, input, evidence),
         (Expected::Fault { .. }, _) => is_refused_by(&*codec, input, evidence),
         (Expected::Refusal, Ok(read)) => {
-            Err(Violation::of(titles::BAD_BYTES, "bad bytes were accepted as a reading", "an error", read.to_string()))
+            Err(Violation::of(titles::BAD_BYTES, "`decode` accepted invalid bytes", "an error", read.to_string()))
         }
         (Expected::Refusal, Err(_)) => Ok(()),
     }
@@ -236,7 +234,7 @@ fn located(read: &Result<Reading, DecodeError>, input: &Input) -> Verdict {
     match read {
         Err(error) if any_of.contains(&error.fault) && !(*from..=*to).contains(&error.offset) => Err(Violation::of(
             titles::LOCATED,
-            format!("the error {error} has the wrong offset"),
+            format!("`decode` returned the right error, {:?}, but with the wrong offset", error.fault),
             format!("an offset from {from} to {to}, where the faulty field is, counted from the start of the input"),
             format!("offset {}", error.offset),
         )),

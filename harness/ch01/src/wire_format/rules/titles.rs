@@ -39,14 +39,14 @@ pub const WRONG_TYPES: &str = "a_field_of_another_type_is_refused";
 pub const TOO_DEEP: &str = "nesting_that_is_too_deep_is_refused";
 pub const NOT_UTF8: &str = "text_that_is_not_utf8_is_refused";
 
-pub const BAD_BYTES: &str = "Bytes that are no reading are refused";
+pub const BAD_BYTES: &str = "Bytes that are not a valid reading are refused";
 pub const RIGHT_ERROR: &str = "An error says what is wrong";
-pub const COMPLETE_FRAME: &str = "A reading comes out as soon as its frame is complete";
+pub const COMPLETE_FRAME: &str = "A reading is returned as soon as its frame is complete";
 pub const INCOMPLETE_FRAME: &str = "A receiver returns nothing until a frame is complete";
-pub const PAYLOAD_ERROR: &str = "An invalid payload is reported with the error of its decoding";
+pub const PAYLOAD_ERROR: &str = "An invalid payload is reported with its decoding error";
 pub const FINAL_ERROR: &str = "A final error is returned again by every later call";
 pub const CLEAN_END: &str = "A stream that ends between two frames ends without an error";
-const INVALID_LENGTH: &str = "A length that is no varint is refused at once";
+const INVALID_LENGTH: &str = "A length that is not a valid varint is refused at once";
 
 /// The title for accepting bytes that have this fault.
 pub fn of_accepted(fault: DecodeFault) -> &'static str {

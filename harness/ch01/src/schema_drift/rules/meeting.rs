@@ -17,7 +17,7 @@ fn shared(meeting: &Meeting) -> Result<u32, NoSharedVersion> {
 fn describe(outcome: Result<u32, NoSharedVersion>) -> String {
     match outcome {
         Ok(version) => format!("version {version}"),
-        Err(NoSharedVersion { ours, theirs }) => format!("the error that we know {ours} and they know {theirs}"),
+        Err(NoSharedVersion { ours, theirs }) => format!("an error saying that we know {ours} and they know {theirs}"),
     }
 }
 
@@ -28,11 +28,11 @@ pub fn agrees(schema: &dyn OrderSchema, meeting: &Meeting, evidence: &mut Eviden
     if actual != expected {
         let happened = match (expected, actual) {
             (Ok(best), Ok(version)) if version < best => {
-                format!("they agreed on version {version}, but should have agreed on a newer one")
+                format!("`negotiate` chose version {version}, although both sides know a newer one")
             }
-            (_, Ok(version)) => format!("they agreed on version {version}, which one of them does not know"),
-            (Ok(_), Err(_)) => "they found no version, although they share one".to_owned(),
-            (Err(_), Err(_)) => "the error does not say which side knows which versions".to_owned(),
+            (_, Ok(version)) => format!("`negotiate` chose version {version}, which the two sides do not share"),
+            (Ok(_), Err(_)) => "`negotiate` returned an error, although the two sides share a version".to_owned(),
+            (Err(_), Err(_)) => "the error does not correctly say which side knows which versions".to_owned(),
         };
         let title = if expected.is_ok() { AGREEMENT } else { BOTH_RANGES };
         return Err(Violation::of(title, happened, describe(expected), describe(actual)));

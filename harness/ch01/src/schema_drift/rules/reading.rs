@@ -30,9 +30,9 @@ pub fn violation_of_difference(
     let shown = |value: &Option<Value>| value.as_ref().map_or("absent".to_owned(), Value::to_string);
     let others = all.iter().filter(|it| it.path != difference.path).map(|it| format!("`{}`", it.path));
     let rest = match &Vec::from_iter(others)[..] {
-        [] => "all else is right".to_owned(),
-        paths if paths.len() <= SHOWN => format!("also different: {}", paths.join(", ")),
-        paths => format!("also different: {}, and {} more", paths[..SHOWN].join(", "), paths.len() - SHOWN),
+        [] => "everything else is right".to_owned(),
+        paths if paths.len() <= SHOWN => format!("also wrong: {}", paths.join(", ")),
+        paths => format!("also wrong: {}, and {} more", paths[..SHOWN].join(", "), paths.len() - SHOWN),
     };
     let actual = format!("{}; {rest}", shown(&difference.actual));
     Violation::of(title, format!("{description}: {difference}"), shown(&difference.expected), actual)
@@ -49,7 +49,7 @@ pub fn is_same_order(
     let all = order_differences(version, expected, actual);
     all.iter()
         .find(|it| is_relevant(it))
-        .map_or(Ok(()), |it| Err(violation_of_difference(title(it), "the order that was read differs", it, &all)))
+        .map_or(Ok(()), |it| Err(violation_of_difference(title(it), "`read` misread the order", it, &all)))
 }
 
 /// Whether a rule is about this difference.
@@ -96,9 +96,9 @@ fn wrong_error(expected: &SchemaError, actual: &SchemaError) -> String {
     use SchemaError::{Missing, WrongType};
     match (expected, actual) {
         (Missing { path: expected }, Missing { path }) | (WrongType { path: expected }, WrongType { path }) => {
-            format!("the error names {path:?}, where it should name {expected:?}")
+            format!("the error names the field {path:?} instead of {expected:?}")
         }
-        _ => format!("a document was refused for the wrong reason: {actual}"),
+        _ => format!("`read` refused a document for the wrong reason: {actual}"),
     }
 }
 
@@ -133,11 +133,11 @@ fn check_read_result(
         (_, Err(error)) if is_allowed(version, document, error) => None,
         (Ok(expected), Err(error)) => {
             let title = own_or(titles::of_refusal(version, document, expected, error));
-            Some((title, format!("a valid document was refused: {error}")))
+            Some((title, format!("`read` refused a valid document: {error}")))
         }
         (Err(expected), Ok(_)) => {
             let title = own_or(titles::of_missed_error(expected));
-            Some((title, format!("a document was accepted as an order, although {expected}")))
+            Some((title, format!("`read` accepted a document, although {expected}")))
         }
         (Err(expected), Err(error)) => Some((titles::of_missed_error(expected), wrong_error(expected, error))),
     };
@@ -176,7 +176,7 @@ pub fn is_written(schema: &dyn OrderSchema, written: &Written, evidence: &mut Ev
     let all = differences(&expected, &actual);
     if let Some(difference) = all.first() {
         let title = if difference.actual.is_none() { titles::EVERY_FIELD } else { titles::WRITTEN_EXACTLY };
-        return Err(violation_of_difference(title, "the written document differs", difference, &all));
+        return Err(violation_of_difference(title, "`write` returned the wrong document", difference, &all));
     }
     evidence.count(WRITTEN);
     Ok(())

@@ -73,7 +73,7 @@ fn is_needless(given: &Rewrite) -> bool {
 fn refused(schema: &dyn OrderSchema, given: &Rewrite) -> Violation {
     let error = schema.modify(given.version, &given.document, &given.then);
     let expected = peer::modify(given.version, &given.document, &given.then).to_string();
-    Violation::of(titles::TAKES_EFFECT, "the change was refused", expected, format!("{error:?}"))
+    Violation::of(titles::TAKES_EFFECT, "`modify` refused a valid change", expected, format!("{error:?}"))
 }
 
 /// The fields that the change names have the new values.
@@ -89,7 +89,7 @@ pub fn takes_effect(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Ev
         outcome.is_named(given, difference) && knowledge(given.version, &difference.path) == Knowledge::Known
     };
     if let Some(difference) = outcome.differences.iter().find(named) {
-        return Err(outcome.violation(given, "the change was not made correctly", difference));
+        return Err(outcome.violation(given, "`modify` did not make the change correctly", difference));
     }
     evidence.count(CHANGED);
     Ok(())
@@ -102,7 +102,7 @@ pub fn touches_nothing_else(schema: &dyn OrderSchema, given: &Rewrite, evidence:
         !outcome.is_named(given, difference) && knowledge(given.version, &difference.path) == Knowledge::Known
     };
     if let Some(difference) = outcome.differences.iter().find(is_side_effect) {
-        return Err(outcome.violation(given, "something was changed that the change did not ask for", difference));
+        return Err(outcome.violation(given, "`modify` changed something that it was not asked to change", difference));
     }
     if outcome.is_made(given) {
         evidence.count(CHANGED);
@@ -125,7 +125,7 @@ fn survives(schema: &dyn OrderSchema, given: &Rewrite, kind: Knowledge, evidence
     let Some(outcome) = Outcome::of(schema, given) else { return Ok(()) };
     let lost = |difference: &&Difference| knowledge(given.version, &difference.path) == kind;
     if let Some(difference) = outcome.differences.iter().find(lost) {
-        let description = format!("something was changed that {} does not know", given.version);
+        let description = format!("`modify` did not preserve a field that {} does not know", given.version);
         return Err(outcome.violation(given, &description, difference));
     }
     if outcome.is_made(given) {
@@ -143,10 +143,11 @@ pub fn is_refused(schema: &dyn OrderSchema, Unreadable { bad, good }: &Unreadabl
             evidence.count(REFUSED);
         }
         actual => {
-            let title = if actual.is_ok() { titles::NOT_REWRITTEN } else { titles::SAME_ERROR };
+            let (title, happened) = match actual {
+                Ok(_) => (titles::NOT_REWRITTEN, "`modify` accepted a document that `read` refuses"),
+                Err(_) => (titles::SAME_ERROR, "`modify` and `read` refused the same document with different errors"),
+            };
             let actual = actual.map_or_else(|error| format!("the error {error:?}"), |changed| changed.to_string());
-            let happened =
-                "a document that this version cannot read was not refused by `modify` with the same error as by `read`";
             return Err(Violation::of(title, happened, format!("the error {error:?}"), actual));
         }
     }
@@ -218,7 +219,7 @@ fn is_read_right(schema: &dyn OrderSchema, both: &Both, is_relevant: IsRelevant,
     let order = actual.as_ref().map_err(|error| {
         Violation::of(
             titles::of_refusal(version, document, &both.order, error),
-            format!("a valid document was refused: {error}"),
+            format!("`read` refused a valid document: {error}"),
             describe(&Ok(both.order.clone())),
             describe(&actual),
         )
@@ -243,7 +244,7 @@ fn is_written_right(
         let is_set = true;
         let title = titles::of_special_case(both.given.version, &both.order, difference, is_set)
             .unwrap_or(titles::WRITTEN_EXACTLY);
-        return Err(violation_of_difference(title, "the written document differs", difference, &all));
+        return Err(violation_of_difference(title, "`write` returned the wrong document", difference, &all));
     }
     evidence.count(WRITTEN);
     Ok(())
@@ -264,7 +265,12 @@ fn is_changed_right(
         let Both { order, given } = both;
         let title = titles::of_special_case(given.version, order, difference, outcome.is_named(given, difference))
             .unwrap_or_else(|| outcome.title(given, difference));
-        return Err(violation_of_difference(title, "the changed document differs", difference, &outcome.differences));
+        return Err(violation_of_difference(
+            title,
+            "`modify` returned the wrong document",
+            difference,
+            &outcome.differences,
+        ));
     }
     evidence.count(CHANGED);
     Ok(())

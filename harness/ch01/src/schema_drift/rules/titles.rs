@@ -30,7 +30,7 @@ pub const PRESENCE: &str = "absent_null_and_empty_stay_distinct";
 pub const LARGE_NUMBERS: &str = "numbers_above_2_to_the_53_survive";
 pub const ROUNDED_NUMBER: &str = "a_number_that_was_rounded_is_not_taken";
 
-pub const WRITTEN_EXACTLY: &str = "A document is written with the fields and values of its order, and no others";
+pub const WRITTEN_EXACTLY: &str = "A written document has exactly the fields and values of its order";
 pub const SAME_ERROR: &str = "A change is refused with the same error as a read";
 const READ_EXACTLY: &str = "A valid document is read as the order that it holds";
 const NEW_NAME_IS_READ: &str = "A renamed field is read under its new name";

@@ -125,7 +125,7 @@ impl fmt::Display for Difference {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let shown = |value: &Option<Value>| value.as_ref().map_or("absent".to_owned(), Value::to_string);
         let location = if self.path.0.is_empty() { "the document".to_owned() } else { format!("`{}`", self.path) };
-        write!(out, "{location} is {} where it should be {}", shown(&self.actual), shown(&self.expected))
+        write!(out, "{location} is {}, but should be {}", shown(&self.actual), shown(&self.expected))
     }
 }
 
@@ -257,9 +257,9 @@ mod tests {
         assert_eq!(
             messages,
             [
-                "`items[1].quantity` is 3 where it should be 2",
-                "`note` is absent where it should be null",
-                "`zone` is true where it should be absent"
+                "`items[1].quantity` is 3, but should be 2",
+                "`note` is absent, but should be null",
+                "`zone` is true, but should be absent"
             ]
         );
         assert_eq!(differences(&expected, &expected), []);

@@ -32,7 +32,7 @@ const LAST_MESSAGE: u32 = 9;
 const LAST_RECEIVER: usize = 1;
 
 /// The title of the sentence that a stamp without a request breaks.
-const ONLY_REQUESTED: &str = "Each request gets one stamp, at once";
+const ONLY_REQUESTED: &str = "Each request gets one timestamp, at once";
 
 /// A cluster that sends these messages in order. Each is a pair of sender and receiver.
 fn cluster_sending<X: Stamping<Config = ()>>(
@@ -156,9 +156,10 @@ impl<X: Stamping> Monitor<X> for AllStamped {
                     return Err(Violation::of(
                         ONLY_REQUESTED,
                         format!(
-                            "{node} gave a stamp for the {event}, which is not the event that it was just asked for"
+                            "{node} gave a timestamp for {}, which it had not just been asked for",
+                            event.as_noun()
                         ),
-                        "one stamp for each request, at once",
+                        "one timestamp for each request, at once",
                         stamp.to_string(),
                     ));
                 }
@@ -175,9 +176,9 @@ impl<X: Stamping> Monitor<X> for AllStamped {
         if self.is_in_flight {
             let receiver = NodeId::new(LAST_RECEIVER);
             let happened = format!(
-                "{receiver} gave no stamp for the receipt of message {LAST_MESSAGE}, although no fault hit that message"
+                "{receiver} gave no timestamp for the receipt of message {LAST_MESSAGE}, although no fault affected it"
             );
-            return Err(Violation::of(STAMPED, happened, "a stamp when the message arrives", "none"));
+            return Err(Violation::of(STAMPED, happened, "a timestamp when the message arrives", "none"));
         }
         Ok(())
     }
@@ -198,8 +199,8 @@ impl<X: Stamping> Monitor<X> for AllStamped {
 impl AllStamped {
     fn is_answered(&self) -> Verdict {
         self.open.map_or(Ok(()), |(node, event)| {
-            let happened = format!("{node} gave no stamp for the {event} before its handler ended");
-            Err(Violation::of(STAMPED, happened, "one stamp for each request, at once", "none"))
+            let happened = format!("{node} gave no timestamp for {} before its handler ended", event.as_noun());
+            Err(Violation::of(STAMPED, happened, "one timestamp for each request, at once", "none"))
         })
     }
 }

@@ -52,6 +52,20 @@ impl Event {
         let (Event::Local(number) | Event::Sent(number) | Event::Received(number)) = self;
         number
     }
+
+    /// The event as a noun in a sentence: "event 3", or "the receipt of message 1".
+    pub(crate) fn as_noun(self) -> String {
+        if matches!(self, Event::Local(_)) { self.to_string() } else { format!("the {self}") }
+    }
+
+    /// What its node did, to follow the node's name: "sent message 1".
+    pub(crate) fn as_action(self) -> String {
+        match self {
+            Event::Local(number) => format!("had event {number}"),
+            Event::Sent(number) => format!("sent message {number}"),
+            Event::Received(number) => format!("received message {number}"),
+        }
+    }
 }
 
 impl fmt::Display for Event {
@@ -147,6 +161,23 @@ impl<R: fmt::Display> fmt::Display for Ask<R> {
     }
 }
 
+/// A request as a failure report lists it. Its `Display` says "must", which reads like the rule that was broken, but
+/// released tokens have a digest of that text.
+pub(crate) fn reworded<R: fmt::Display>(request: &Ask<R>) -> Option<String> {
+    match request {
+        Ask::Happen | Ask::HappenAs(_) => None,
+        Ask::Tell(to) => Some(format!("is asked to send a message to {to}")),
+        Ask::TellAs(number, to) => Some(format!("is asked to send message {number} to {to}")),
+        Ask::Question(question) => Some(question_in_words(question)),
+        Ask::AboutNews(_) => Some("is asked a question about recent timestamps".to_owned()),
+    }
+}
+
+/// A question, to follow the name of its node: "is asked to sort …". Its `Display` is in released tokens too.
+fn question_in_words(question: &impl fmt::Display) -> String {
+    question.to_string().replacen("must ", "is asked to ", 1)
+}
+
 /// Turns an entry of a schedule into a request to a node. Events are numbered in the order of their requests, except
 /// events that already have a number.
 pub(crate) fn step<X: Stamping>(request: &Ask<X::Input>, history: &History<X>) -> Step<X> {
@@ -198,6 +229,18 @@ pub struct StampedEvent<S> {
     pub on_arrival: bool,
     /// The position in the simulator's trace, which a violation points at.
     pub at: EventId,
+}
+
+impl<S> StampedEvent<S> {
+    /// The event as a clause: "n2 sent message 1".
+    pub(crate) fn as_clause(&self) -> String {
+        format!("{} {}", self.node, self.event.as_action())
+    }
+
+    /// The event as a clause that follows one about `first`. It does not repeat the name of the node.
+    pub(crate) fn as_clause_after(&self, first: &Self) -> String {
+        if self.node == first.node { self.event.as_action() } else { self.as_clause() }
+    }
 }
 
 /// A stamp, and the stamps of the direct causes of its event. All other causes happened before one of these.
@@ -429,13 +472,14 @@ pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
         _ => None,
     });
     let violation = |actual| {
-        Violation::of(ANSWERED_AT_ONCE, format!("{node} {request}, and does not answer"), "an answer at once", actual)
+        let happened = format!("{node} {}, but does not respond at once", question_in_words(request));
+        Violation::of(ANSWERED_AT_ONCE, happened, "a response before the handler ends", actual)
     };
     match answers.find_map(|(answer, observed)| Some((read(answer)?, observed))) {
         Some((answer, observed)) if observed.at_us == *at_us => Ok((answer, observed.event)),
         Some((_, late)) => {
             let after_us = late.at_us - at_us;
-            Err(violation(format!("an answer that came {}.{} ms later", after_us / 1_000, after_us / 100 % 10))
+            Err(violation(format!("a response {}.{} ms later", after_us / 1_000, after_us / 100 % 10))
                 .at(late.event)
                 .because(*event))
         }
@@ -456,16 +500,18 @@ pub(crate) fn wrongly_sorted<S: PartialEq + fmt::Display>(
     describe: fn(&[S]) -> String,
 ) -> Violation {
     let index = answer.iter().zip(expected).take_while(|(one, other)| one == other).count();
-    let at = |all: &[S]| all.get(index).map_or("nothing".to_owned(), |it| format!("the stamp \"{it}\""));
+    let at = |all: &[S]| all.get(index).map_or("nothing".to_owned(), |it| format!("\"{it}\""));
     let wrong = at(answer);
     let right = at(expected);
     let position = index + 1;
     let near = |all: &[S]| match all.len() {
         ..=6 => describe(all),
-        count if count == index => format!("only the first {count} stamps"),
-        count => format!("{count} stamps; from position {position}: {}", describe(&all[index..count.min(index + 3)])),
+        count if count == index => format!("only the first {count} timestamps"),
+        count => {
+            format!("{count} timestamps; from position {position}: {}", describe(&all[index..count.min(index + 3)]))
+        }
     };
-    let happened = format!("{node} put {wrong} at position {position} of the order, where {right} belongs");
+    let happened = format!("{node}'s sorted list has {wrong} at position {position}, where {right} belongs");
     Violation::of(title, happened, near(expected), near(answer))
 }
 

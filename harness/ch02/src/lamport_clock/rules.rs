@@ -25,7 +25,7 @@ pub const AFTER_CRASH: &str = "a node gives stamps both before and after a crash
 pub const TIED: &str = "equal times of several nodes are sorted";
 
 /// The title of the sentence that a stamp with another id breaks.
-const OWN_ID: &str = "A stamp has the id of its own node";
+const OWN_ID: &str = "A timestamp has the id of its own node";
 
 /// Each event has one stamp, given at once, with the id of its node.
 pub fn every_event_is_stamped(history: &History, _: &mut Evidence) -> Verdict {
@@ -33,8 +33,8 @@ pub fn every_event_is_stamped(history: &History, _: &mut Evidence) -> Verdict {
     receipts_are_timely_and_complete(history)?;
     delayed_messages_outlast_restarts(history)?;
     let Some(given) = Traffic::of(history).given.into_iter().find(|it| it.stamp.node != it.node) else { return Ok(()) };
-    let happened = format!("{} gave a stamp with the node id {}", given.node, given.stamp.node);
-    let expected = format!("stamps of events at {0} that have {0} as their node", given.node);
+    let happened = format!("{} put {}'s id into one of its own timestamps", given.node, given.stamp.node);
+    let expected = format!("the id {0} in the timestamp of every event at {0}", given.node);
     Err(Violation::of(OWN_ID, happened, expected, format!("{}: {}", given.event, given.stamp)).at(given.at))
 }
 
@@ -110,15 +110,17 @@ fn receipts_are_timely_and_complete(history: &History) -> Verdict {
             // The contract lets a sender that crashed send the message after its restart.
             [.., last] if last.at_ms > due_ms && is_held_up_by_a_crash(history, asked) => continue,
             [one, ..] if !may_be_lost && one.at_ms > first_ms => {
-                (ReceiptFlaw::Late, format!("a receipt by {first_ms} ms"), one)
+                (ReceiptFlaw::Late, format!("it is received by {first_ms} ms"), one)
             }
-            [.., last] if last.at_ms > due_ms => (ReceiptFlaw::Late, format!("no receipt after {due_ms} ms"), last),
-            [one] if is_doubled => (ReceiptFlaw::CopyIgnored, "a stamp for each arrival".to_owned(), one),
+            [.., last] if last.at_ms > due_ms => {
+                (ReceiptFlaw::Late, format!("no copy of it is received after {due_ms} ms"), last)
+            }
+            [one] if is_doubled => (ReceiptFlaw::CopyIgnored, "a timestamp for each arrival".to_owned(), one),
             _ => continue,
         };
         let (title, what) = match flaw {
             ReceiptFlaw::Late => (SENT_IN_TIME, "was sent too late"),
-            ReceiptFlaw::CopyIgnored => (STAMPED, "arrived twice and got one stamp"),
+            ReceiptFlaw::CopyIgnored => (STAMPED, "arrived twice, but got only one timestamp"),
         };
         let happened = format!("message {number} from {} to {} {what}", asked.node, last.node);
         let violation = Violation::of(title, happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at);
@@ -152,10 +154,13 @@ fn delayed_messages_outlast_restarts(history: &History) -> Verdict {
                 && history.faults.iter().all(is_harmless)
                 && Traffic::of(history).stamp_of(event).is_none()
             {
-                let expected = format!("a stamp from {to}, even if nodes restarted while the message was on its way");
-                let actual = format!("none; {from} was asked at {} ms, and the link adds {by_ms} ms", asked.at_ms());
+                let expected = "a timestamp, even if nodes restarted while the message was in flight";
+                let actual = format!(
+                    "none; {from} was asked to send it at {} ms, and the link delays it by {by_ms} ms",
+                    asked.at_ms()
+                );
                 let violation =
-                    Violation::of(STAMPED, format!("nobody gave a stamp for the {event}"), expected, actual);
+                    Violation::of(STAMPED, format!("{to} gave no timestamp for the {event}"), expected, actual);
                 let violation =
                     violation.with_remark_at_ms(left_ms + by_ms, lane(to), format!("has no stamp for the {event}"));
                 return Err(violation.because(asked.event));
@@ -170,7 +175,7 @@ pub fn times_increase(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verd
     for (before, after) in traffic.direct_causes_and_effects().filter(|(before, after)| before.node == after.node) {
         evidence.count(LOCAL);
         if after.stamp.time <= before.stamp.time {
-            return Err(violation_of_order(before, after, "a later event of the same node"));
+            return Err(violation_of_order(before, after));
         }
     }
     Ok(())
@@ -189,7 +194,7 @@ pub fn causes_come_first(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> V
     for (before, after) in traffic.causes_and_effects().filter(remote) {
         evidence.count(REMOTE);
         if after.stamp.time <= before.stamp.time {
-            return Err(violation_of_order(before, after, "an event that it could have influenced"));
+            return Err(violation_of_order(before, after));
         }
     }
     Ok(())
@@ -200,15 +205,23 @@ fn grows_along_every_link(traffic: &Traffic<Stamp>) -> bool {
     traffic.direct_causes_and_effects().all(|(before, after)| before.stamp.time < after.stamp.time)
 }
 
-fn violation_of_order(before: &StampedEvent, after: &StampedEvent, what: &str) -> Violation {
+fn violation_of_order(before: &StampedEvent, after: &StampedEvent) -> Violation {
+    let (title, why) = if before.node == after.node {
+        (TIMES_INCREASE, "it is a later event of the same node")
+    } else {
+        (CAUSES, "the first could have influenced it")
+    };
     Violation::of(
-        if before.node == after.node { TIMES_INCREASE } else { CAUSES },
+        title,
         format!(
-            "the {} at {} got time {}, and the {} at {}, which came after it, got {}",
-            before.event, before.node, before.stamp.time, after.event, after.node, after.stamp.time
+            "{} at timestamp {}, and later {} at timestamp {}",
+            before.as_clause(),
+            before.stamp.time,
+            after.as_clause_after(before),
+            after.stamp.time
         ),
-        format!("a time greater than {} for {what}", before.stamp.time),
-        format!("{}, for the {}", after.stamp.time, after.event),
+        format!("a timestamp greater than {} for the second event, because {why}", before.stamp.time),
+        after.stamp.time.to_string(),
     )
     .at(after.at)
     .because(before.at)
@@ -238,7 +251,7 @@ pub fn times_increase_across_lives(traffic: &Traffic<Stamp>, evidence: &mut Evid
     let mut links =
         traffic.direct_causes_and_effects().filter(|(before, after)| is_long || before.crashes + after.crashes > 0);
     let Some((before, after)) = links.find(|(one, next)| next.stamp.time <= one.stamp.time) else { return Ok(()) };
-    Err(violation_of_order(before, after, "an event that it could have influenced"))
+    Err(violation_of_order(before, after))
 }
 
 /// A node's times after a crash are greater than all times that it answered with before.
@@ -249,11 +262,14 @@ fn exceeds_times_before_crash(traffic: &Traffic<Stamp>, evidence: &mut Evidence)
             return Err(Violation::of(
                 if before.node == after.node { SURVIVES_CRASHES } else { CAUSES },
                 format!(
-                    "{} answered with time {} before its crash, and the {} at {}, after the crash, got {}",
-                    before.node, before.stamp.time, after.event, after.node, after.stamp.time
+                    "{} output timestamp {} before it crashed, and afterwards {} at timestamp {}",
+                    before.node,
+                    before.stamp.time,
+                    after.as_clause_after(before),
+                    after.stamp.time
                 ),
-                format!("a time greater than {}", before.stamp.time),
-                format!("{}, for the {}", after.stamp.time, after.event),
+                format!("a timestamp greater than {}", before.stamp.time),
+                after.stamp.time.to_string(),
             )
             .at(after.at)
             .because(before.at));
@@ -282,7 +298,10 @@ pub fn one_order(history: &History, evidence: &mut Evidence) -> Verdict {
         if answer != expected {
             let violation =
                 wrongly_sorted(ONE_ORDER, asked.node, &expected, &answer, told).at(event).because(asked.event);
-            let is_foreign = stamps.iter().any(|stamp| stamp.node.index() >= history.run.nodes);
+            // The fine print matters only if the first mistake is about a node outside the run.
+            let position = answer.iter().zip(&expected).take_while(|(one, other)| one == other).count();
+            let mut misplaced = answer.get(position).into_iter().chain(expected.get(position));
+            let is_foreign = misplaced.any(|stamp| stamp.node.index() >= history.run.nodes);
             return Err(if is_foreign { violation.by_fine_print("Lists") } else { violation });
         }
     }

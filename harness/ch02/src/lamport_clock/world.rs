@@ -74,6 +74,10 @@ impl Workload for Lamport {
         traffic::step(request, history)
     }
 
+    fn reworded(request: &Self::Ask) -> Option<String> {
+        traffic::reworded(request)
+    }
+
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::lamport_clock());
 
     fn renumber(requests: &mut [Request]) {

@@ -18,11 +18,11 @@ use super::{Event, EventAnswer, Stamping, lane};
 pub(crate) const STAMPED: &str = "every_event_gets_its_stamp";
 
 // The titles of the sentences of the contract that have no check of their own.
-const ONLY_EVENTS: &str = "Only events get stamps";
-const ONE_STAMP: &str = "An event gets only one stamp";
-const AT_ONCE: &str = "An event is answered at once, by its own node";
-const ONE_FOR_EACH_COPY: &str = "A message is sent once, and each arrival gets one answer";
-const STAMP_OR_REFUSAL: &str = "Each arrival of a message gets a stamp or a refusal";
+const ONLY_EVENTS: &str = "Only events get timestamps";
+const ONE_STAMP: &str = "An event gets only one timestamp";
+const AT_ONCE: &str = "An event gets its timestamp at once, from its own node";
+const ONE_FOR_EACH_COPY: &str = "A message is sent once, and each arrival gets one response";
+const STAMP_OR_REFUSAL: &str = "Each arrival of a message gets a timestamp or a refusal";
 pub(crate) const SENT_IN_TIME: &str = "A message is sent within a second of its request";
 
 /// How long a message may wait at its sender, in milliseconds.
@@ -55,8 +55,8 @@ pub(crate) fn all_are_stamped<X: Stamping>(history: &History<X>) -> Verdict {
     }
     let Some((event, given)) = answers.first_key_value() else { return Ok(()) };
     let (last, _) = &given[given.len() - 1];
-    let happened = format!("{} answered for the {event}, and no request had that number", last.node);
-    Err(violation(ONLY_EVENTS, happened, "stamps only for requests and for arrivals of their messages", given))
+    let happened = format!("{} reported {}, which matches no request", last.node, event.as_noun());
+    Err(violation(ONLY_EVENTS, happened, "timestamps only for requested events and for arriving messages", given))
 }
 
 /// Whether the sender crashed while the message of this request may have been waiting. It may then send the message
@@ -123,13 +123,15 @@ fn answers<X: Stamping>(history: &History<X>) -> BTreeMap<Event, Answers<'_, X>>
 fn is_stamped<X: Stamping>(asked: &TimedFact<X>, event: Event, given: &Answers<'_, X>) -> Verdict {
     let (title, happened) = match given[..] {
         [(one, _)] if one.node == asked.node && one.at_ms() == asked.at_ms() => return Ok(()),
-        [] => (STAMPED, format!("nobody gave a stamp for the {event}")),
-        [(one, _)] if one.node == asked.node => (AT_ONCE, format!("the stamp for the {event} came too late")),
-        [_] => (AT_ONCE, format!("the stamp for the {event} came from the wrong node")),
-        _ => (ONE_STAMP, format!("the {event} got {} stamps", given.len())),
+        [] => (STAMPED, format!("{} gave no timestamp for {}", asked.node, event.as_noun())),
+        [(one, _)] if one.node == asked.node => {
+            (AT_ONCE, format!("the timestamp for {} came too late", event.as_noun()))
+        }
+        [_] => (AT_ONCE, format!("the timestamp for {} came from the wrong node", event.as_noun())),
+        _ => (ONE_STAMP, format!("{} got {} timestamps", event.as_noun(), given.len())),
     };
-    let violation =
-        violation(title, happened, format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms()), given);
+    let expected = format!("one timestamp from {} at {} ms, before its handler ends", asked.node, asked.at_ms());
+    let violation = violation(title, happened, expected, given);
     let violation = violation.because(asked.event);
     Err(if given.is_empty() {
         violation.with_remark_at_us(asked.at_us, lane(asked.node), "has given no stamp")
@@ -235,24 +237,24 @@ impl Delivery {
         let max_copies = *copies.end();
         let unanswered = || if X::may_refuse(history) { STAMP_OR_REFUSAL } else { STAMPED };
         let (title, happened) = if given.is_empty() && min_copies > 0 {
-            (unanswered(), format!("nobody gave a stamp for the {receipt}"))
+            (unanswered(), format!("{to} gave no timestamp for the {receipt}"))
         } else if !copies.contains(&given.len()) {
             let arrived = if max_copies == 1 { "once" } else { "twice" };
             let at_most = if min_copies < max_copies { "at most " } else { "" };
             let title = if given.len() < min_copies { unanswered() } else { ONE_FOR_EACH_COPY };
-            let answers = plural(given.len() as u64, "answer");
-            (title, format!("the {receipt} got {answers}, and the message arrived {at_most}{arrived}"))
+            let responses = plural(given.len() as u64, "response");
+            (title, format!("message {} arrived {at_most}{arrived}, but got {responses}", receipt.number()))
         } else if given.iter().any(|(observed, _)| observed.node != to || !(observed.on_arrival || from == to)) {
             // A node may deliver a message to itself without the network, and so outside a message handler.
-            (AT_ONCE, format!("the answer for the {receipt} came from the wrong node or too late"))
+            (AT_ONCE, format!("the response to the {receipt} came too late or from the wrong node"))
         } else if min_copies > 0 && given.iter().any(|(observed, _)| observed.at_ms() > due_ms) {
             let duty = format!("{from} had to send it within {SEND_MS} ms of the request at {asked_ms} ms");
-            (SENT_IN_TIME, format!("the {receipt} at {to} came too late: {duty}"))
+            (SENT_IN_TIME, format!("{to} {} too late: {duty}", receipt.as_action()))
         } else {
             return Ok(());
         };
         let violation =
-            violation(title, happened, format!("one answer from {to} each time the message arrives"), given)
+            violation(title, happened, format!("one response from {to} each time the message arrives"), given)
                 .because(request);
         if !given.is_empty() {
             return Err(violation);

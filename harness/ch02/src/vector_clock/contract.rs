@@ -164,7 +164,7 @@ impl fmt::Display for Request {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Request::Happen(number) => write!(out, "event {number} happens"),
-            Request::Tell(number, to) => write!(out, "must send message {number} to {to}"),
+            Request::Tell(number, to) => write!(out, "is asked to send message {number} to {to}"),
             Request::Compare(one, other) => write!(out, "must compare {one} with {other}"),
             Request::Merge(one, other) => write!(out, "must merge {one} and {other}"),
         }

@@ -89,7 +89,7 @@ pub fn causes_are_smaller(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
             evidence.count_many(CAUSE, (before.node != after.node).into());
             let order = order(&before.stamp, &after.stamp);
             if order != Order::Before {
-                return Err(violation(SMALLER, before, after, "could have influenced", order, Order::Before));
+                return Err(not_smaller_violation(before, after, order));
             }
         }
     }
@@ -109,8 +109,7 @@ pub fn smaller_are_causes(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
                 let one = &traffic.given[*event];
                 let order = order(&one.stamp, &other.stamp);
                 if order != Order::Concurrent {
-                    let title = if order == Order::Equal { NEVER_EQUAL } else { ONLY_CAUSES };
-                    return Err(violation(title, one, other, "knew nothing of", order, Order::Concurrent));
+                    return Err(not_concurrent_violation(one, other, order));
                 }
             }
         }
@@ -119,30 +118,37 @@ pub fn smaller_are_causes(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
     Ok(())
 }
 
-fn violation(
-    title: &'static str,
-    one: &StampedEvent,
-    other: &StampedEvent,
-    relation: &str,
-    is: Order,
-    should_be: Order,
-) -> Violation {
+/// The violation when the vector of a cause is not smaller than that of its effect. `order` is how they compare.
+fn not_smaller_violation(cause: &StampedEvent, effect: &StampedEvent, order: Order) -> Violation {
+    let happened = format!(
+        "{} and later {}, but the first event's vector is {} the second's",
+        cause.as_clause(),
+        effect.as_clause_after(cause),
+        order_in_words(order)
+    );
+    let expected = "a smaller vector for the first event, because it could have influenced the second";
+    Violation::of(SMALLER, happened, expected, comparison_in_words(cause, effect, order))
+        .at(effect.at)
+        .because(cause.at)
+}
+
+/// The violation when the vectors of two concurrent events are not concurrent. `order` is how they compare.
+fn not_concurrent_violation(one: &StampedEvent, other: &StampedEvent, order: Order) -> Violation {
+    let title = if order == Order::Equal { NEVER_EQUAL } else { ONLY_CAUSES };
+    let happened = format!(
+        "{} and {} concurrently, but the first event's vector is {} the second's",
+        one.as_clause(),
+        other.as_clause(),
+        order_in_words(order)
+    );
+    let expected = "concurrent vectors, because neither event could have influenced the other";
+    Violation::of(title, happened, expected, comparison_in_words(one, other, order)).at(other.at).because(one.at)
+}
+
+/// How the vectors of two events compare: "{n1: 1} is smaller than {n1: 2}".
+fn comparison_in_words(one: &StampedEvent, other: &StampedEvent, order: Order) -> String {
     let shown = abbreviator(&one.stamp, &other.stamp);
-    Violation::of(
-        title,
-        format!(
-            "the {} at {} {relation} the {} at {}, and its vector is {} the other's",
-            one.event,
-            one.node,
-            other.event,
-            other.node,
-            order_in_words(is)
-        ),
-        format!("the first vector {} the second", order_in_words(should_be)),
-        format!("{} is {} {}", shown(&one.stamp), order_in_words(is), shown(&other.stamp)),
-    )
-    .at(other.at)
-    .because(one.at)
+    format!("{} is {} {}", shown(&one.stamp), order_in_words(order), shown(&other.stamp))
 }
 
 /// Checks the names in all vectors of a run. A crash in the middle of a handler hides an event that a vector may
@@ -177,8 +183,8 @@ pub fn names_only_known(traffic: &Traffic<Vector>, late: Option<NodeId>, evidenc
         if let Some(unknown_node) = stamp.stamp.0.keys().find(|node| !known(**node)) {
             return Err(Violation::of(
                 KNOWN_NAMES,
-                format!("the vector of the {} at {} has an entry for {unknown_node}", stamp.event, stamp.node),
-                format!("no entry for {unknown_node}: no event of that node had happened before"),
+                format!("{}, and that event's vector has an entry for {unknown_node}", stamp.as_clause()),
+                format!("no entry for {unknown_node}, because no event there could have influenced this one"),
                 stamp.stamp.to_string(),
             )
             .at(stamp.at));
@@ -202,11 +208,11 @@ fn nothing_is_learned(history: &History) -> Verdict {
     let earlier = history.requests().filter(|(_, asked, _)| asked.node == node && asked.event < given.at);
     let question =
         earlier.filter(|(_, _, request)| matches!(request, Request::Compare(..) | Request::Merge(..))).last();
-    let only_asked = if question.is_some() { " and was only asked about vectors" } else { "" };
+    let only_asked = if question.is_some() { " and was only asked to compare or merge vectors" } else { "" };
     let violation = Violation::of(
         KNOWN_NAMES,
-        format!("{node} has heard of nobody{only_asked}, but its own vector now names {unknown_node}"),
-        format!("a vector that names only {node}: a question is not an event, and a node learns nothing from it"),
+        format!("{node} has heard from no other node{only_asked}, but its own vector has an entry for {unknown_node}"),
+        format!("an entry only for {node}: a node learns nothing from the vectors that it compares or merges"),
         given.stamp.to_string(),
     );
     Err(question.into_iter().fold(violation.at(given.at), |violation, (_, asked, _)| violation.because(asked.event)))
@@ -222,8 +228,9 @@ pub fn compares(history: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count(EACH_ORDER[expected as usize]);
         if answer != expected {
             let shown = abbreviator(one, other);
-            let happened = format!("{} was called {} {}", shown(one), order_in_words(answer), shown(other));
-            let violation = Violation::of(COMPARING, happened, expected.to_string(), answer.to_string());
+            let happened = format!("comparing {} with {} returned `{answer:?}`", shown(one), shown(other));
+            let right = format!("`{expected:?}`, because {}", definition(expected));
+            let violation = Violation::of(COMPARING, happened, right, format!("`{answer:?}`"));
             return Err(violation.at(event).because(asked.event));
         }
     }
@@ -233,9 +240,19 @@ pub fn compares(history: &History, evidence: &mut Evidence) -> Verdict {
 fn order_in_words(order: Order) -> &'static str {
     match order {
         Order::Equal => "equal to",
-        Order::Before => "before",
-        Order::After => "after",
+        Order::Before => "smaller than",
+        Order::After => "greater than",
         Order::Concurrent => "concurrent with",
+    }
+}
+
+/// What makes two vectors compare in this way.
+fn definition(order: Order) -> &'static str {
+    match order {
+        Order::Equal => "all counts are equal (a missing entry counts as zero)",
+        Order::Before => "the first vector has a smaller count for some node, and a greater one for none",
+        Order::After => "the first vector has a greater count for some node, and a smaller one for none",
+        Order::Concurrent => "each vector has a greater count than the other for some node",
     }
 }
 
@@ -254,8 +271,9 @@ pub fn merges(history: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count_many(MERGED, (order(one, other) == Order::Concurrent).into());
         if order(&answer, &expected) != Order::Equal {
             let shown = abbreviator(&answer, &expected);
-            let happened = format!("{} and {} became {}", shown(one), shown(other), shown(&answer));
-            let violation = Violation::of(MERGING, happened, shown(&expected), shown(&answer));
+            let happened = format!("merging {} and {} returned the wrong vector", shown(one), shown(other));
+            let right = format!("{}: the greater of the two counts for each node", shown(&expected));
+            let violation = Violation::of(MERGING, happened, right, shown(&answer));
             return Err(violation.at(event).because(asked.event));
         }
     }
@@ -306,11 +324,12 @@ fn receipts_are_atomic(traffic: &Traffic<Vector>) -> Verdict {
                 return Err(Violation::of(
                     ALL_OR_NOTHING,
                     format!(
-                        "the {} at {}, after a crash, got {}: it keeps only a part of {}, the vector of the {}, \
-                         including the count of {}",
-                        after.event, after.node, after.stamp, sent.stamp, sent.event, known.node
+                        "after a crash, {}; its vector has {}'s count from {}, but lacks other counts",
+                        after.as_clause(),
+                        known.node,
+                        sent.event.as_noun()
                     ),
-                    "all counts of a message, or none",
+                    format!("all of that message's vector, {}, or none of it", sent.stamp),
                     after.stamp.to_string(),
                 )
                 .by_fine_print("Interrupted receipts")
@@ -333,10 +352,11 @@ fn counts_are_not_reused(traffic: &Traffic<Vector>) -> Verdict {
                 return Err(Violation::of(
                     NEW_COUNT,
                     format!(
-                        "the {} at {} got {}, and the {} at {}, which came before it, had got {}",
-                        after.event, after.node, after.stamp, other.event, other.node, other.stamp
+                        "{}, but that event was already counted in an earlier vector, when {}",
+                        after.as_clause(),
+                        other.as_clause()
                     ),
-                    format!("a count for the {} that no earlier vector has for {}", after.event, after.node),
+                    format!("a count for {} that is greater than in the earlier vector, {}", after.node, other.stamp),
                     after.stamp.to_string(),
                 )
                 .at(after.at)
@@ -362,11 +382,11 @@ fn greater_than_before(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Ve
             return Err(Violation::of(
                 SURVIVES_CRASHES,
                 format!(
-                    "{} answered with {old} before its crash, and the {} at {}, after the crash, got {new}",
-                    before.node, after.event, after.node
+                    "{} output the vector {old} before it crashed, but its next vector is not greater",
+                    before.node
                 ),
                 format!("a vector greater than {old}"),
-                format!("{new}: the first is {} the second", order_in_words(order)),
+                format!("{new}, for {}", after.event.as_noun()),
             )
             .at(after.at)
             .because(before.at));

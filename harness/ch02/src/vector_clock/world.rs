@@ -108,6 +108,10 @@ impl Workload for Vectors {
         traffic::step(request, history)
     }
 
+    fn reworded(request: &Self::Ask) -> Option<String> {
+        traffic::reworded(request)
+    }
+
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::vector_clock());
 
     /// Stage 2 promises nothing about the vectors of events, and only those are judged.

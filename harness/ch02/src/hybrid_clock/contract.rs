@@ -156,7 +156,7 @@ impl fmt::Display for Request {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Request::Happen(number) => write!(out, "event {number} happens"),
-            Request::Tell(number, to) => write!(out, "must send message {number} to {to}"),
+            Request::Tell(number, to) => write!(out, "is asked to send message {number} to {to}"),
             Request::Sort(stamps) => write!(out, "must sort {}", told(stamps)),
         }
     }

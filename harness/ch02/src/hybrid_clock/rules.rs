@@ -34,9 +34,9 @@ pub const AFTER_CRASH: &str =
 pub const TIED: &str = "stamps of the same millisecond are sorted";
 
 // The titles of the sentences of the contract that have no check of their own.
-const FITS: &str = "The time in a stamp fits into 48 bits";
+const FITS: &str = "The time in a timestamp fits into 48 bits";
 const CARRIES: &str = "After a full count comes the next millisecond, with a count of zero";
-const NO_TRACE: &str = "A refusal changes no later stamp";
+const NO_TRACE: &str = "A refusal changes no later timestamp";
 
 /// A message that is less than this far below the limit counts as [`NEAR`]. The scenario `one_clock_ahead` sets a clock
 /// up to 20 ms below the limit, and a message takes up to 10 ms more.
@@ -79,11 +79,14 @@ fn effects_are_greater<'a>(mut links: impl Iterator<Item = (&'a StampedEvent, &'
     let violation = Violation::of(
         promise_of_order(before, after),
         format!(
-            "the {} at {} got {}, and the {} at {}, which came after it, got {}",
-            before.event, before.node, before.stamp, after.event, after.node, after.stamp
+            "{} at timestamp {}, and later {} at timestamp {}",
+            before.as_clause(),
+            before.stamp,
+            after.as_clause_after(before),
+            after.stamp
         ),
-        format!("a stamp greater than {}", before.stamp),
-        format!("{}, while the clock of {} showed {} ms", after.stamp, after.node, after.clock_ms),
+        format!("a timestamp greater than {}, because the first event could have influenced the second", before.stamp),
+        format!("{}, while {}'s wall clock showed {} ms", after.stamp, after.node, after.clock_ms),
     )
     .at(after.at)
     .because(before.at);
@@ -151,14 +154,17 @@ pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
         let max_ms = cause_ahead_of_clock(&caused).map_or(clock_ms, next_ms);
         evidence.count_many(BEHIND, (max_ms > clock_ms).into());
         let (far, expected) = if stamp.wall_ms < clock_ms {
-            ("below its clock", format!("at least {clock_ms} ms, its own clock"))
+            ("behind its own wall clock", format!("at least {clock_ms} ms, the time on its wall clock"))
         } else if stamp.wall_ms > max_ms && !may_jump(&caused) {
-            ("above all clocks it has heard of", format!("at most {max_ms} ms, the greatest time before it"))
+            (
+                "ahead of every clock that it knows of",
+                format!("at most {max_ms} ms, going by its wall clock and the events before this one"),
+            )
         } else {
             continue;
         };
-        let happened = format!("the {event} at {node} got {stamp}, which is {far}");
-        let actual = format!("{} ms, while the clock of {node} showed {clock_ms} ms", stamp.wall_ms);
+        let happened = format!("{node} {} at timestamp {stamp}, which is {far}", event.as_action());
+        let actual = format!("{} ms, while {node}'s wall clock showed {clock_ms} ms", stamp.wall_ms);
         return Err(at_the_stamp(Violation::of(ABOUT_RIGHT, happened, expected, actual), &caused));
     }
     Ok(())
@@ -169,7 +175,7 @@ pub fn is_about_right_and_fits(history: &History, evidence: &mut Evidence) -> Ve
     let traffic = within_limits(history);
     is_about_right(&traffic, evidence)?;
     let Some(given) = traffic.given.iter().find(|given| given.stamp.wall_ms > LAST_MS) else { return Ok(()) };
-    let happened = format!("the {} at {} got {}, which needs more than 48 bits", given.event, given.node, given.stamp);
+    let happened = format!("{} at timestamp {}, whose time needs more than 48 bits", given.as_clause(), given.stamp);
     Err(Violation::of(FITS, happened, format!("at most {LAST_MS} ms"), format!("{} ms", given.stamp.wall_ms))
         .by_fine_print("Restarts")
         .at(given.at))
@@ -202,11 +208,13 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
             |cause: &usize| traffic.given[*cause].stamp.wall_ms == stamp.wall_ms && relation.before(*cause, index);
         let before = (0..index).filter(same).count();
         if usize::from(stamp.count) > before {
-            let happened = format!("the {event} at {node} got {stamp}, after {before} events of that millisecond");
+            let happened = format!("{node} {} at timestamp {stamp}, whose count is too high", event.as_action());
             let violation = Violation::of(
                 SMALL_COUNT,
                 happened,
-                format!("a count of at most {before}"),
+                format!(
+                    "a count of at most {before}: the number of events with the same `wall_ms` that happened before it"
+                ),
                 format!("a count of {}", stamp.count),
             );
             return Err(at_the_stamp(violation, &caused));
@@ -234,15 +242,22 @@ fn full_counts_carry(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
         let next_ms = before.wall_ms.saturating_add(1);
         let expected = match before.count {
             u8::MAX if stamp.key() != (next_ms, 0) => {
-                format!("{next_ms} ms + 0: after a full count, a millisecond more and a count of zero")
+                format!(
+                    "{next_ms} ms + 0: when the count is full, the time goes up by 1 ms and the count restarts at 0"
+                )
             }
             ..u8::MAX if stamp.wall_ms != before.wall_ms => {
-                format!("{} ms + {}: a count is full at 255", before.wall_ms, before.count + 1)
+                format!(
+                    "{} ms + {}: the time stays the same until the count has reached 255",
+                    before.wall_ms,
+                    before.count + 1
+                )
             }
             _ => continue,
         };
-        let happened = format!("the {event} at {node} got {stamp}, right after {before}");
-        let actual = format!("{stamp}, while the clock of {node} showed {clock_ms} ms");
+        let happened =
+            format!("{node} {} at timestamp {stamp}, right after an event at timestamp {before}", event.as_action());
+        let actual = format!("{stamp}, while {node}'s wall clock showed {clock_ms} ms");
         let title = match before.count {
             u8::MAX => CARRIES,
             _ if stamp.wall_ms > before.wall_ms => ABOUT_RIGHT,
@@ -277,11 +292,11 @@ pub fn refuses_exactly_the_future(history: &History, evidence: &mut Evidence) ->
             return Err(Violation::of(
                 REFUSED,
                 format!(
-                    "{} accepted message {number} with stamp {}, {ahead_ms} ms ahead of its clock",
+                    "{} accepted message {number}, whose timestamp ({}) was {ahead_ms} ms ahead of its wall clock",
                     given.node, sent.stamp
                 ),
                 format!("a refusal: a message may be at most {limit_ms} ms ahead"),
-                format!("the stamp {}, while its clock showed {} ms", given.stamp, given.clock_ms),
+                format!("timestamp {}, while {}'s wall clock showed {} ms", given.stamp, given.node, given.clock_ms),
             )
             .at(given.at)
             .because(sent.at));
@@ -303,11 +318,11 @@ fn refuses_only_the_future(history: &History, evidence: &mut Evidence) -> Verdic
             return Err(Violation::of(
                 STAMPED,
                 format!(
-                    "{} refused message {} with stamp {}, {ahead_ms} ms ahead of its clock",
+                    "{} refused message {}, whose timestamp ({}) was only {ahead_ms} ms ahead of its wall clock",
                     refused.node, refused.number, sent.stamp
                 ),
-                format!("a stamp for its receipt: a message may be up to {limit_ms} ms ahead"),
-                format!("a refusal, while its clock showed {} ms", refused.clock_ms),
+                format!("a timestamp for its receipt: a message may be up to {limit_ms} ms ahead"),
+                format!("a refusal, while {}'s wall clock showed {} ms", refused.node, refused.clock_ms),
             )
             .at(refused.at)
             .because(sent.at));
@@ -357,11 +372,17 @@ fn changed_by_a_refusal(given: &StampedEvent, twin: &StampedEvent, refused: u32)
     Violation::of(
         NO_TRACE,
         format!(
-            "{0} refused message {refused}, and then its {1} got {2}; at {3}, whose events and clock were the same and \
-             which had refused nothing, the {4} got {5}",
-            given.node, given.event, given.stamp, twin.node, twin.event, twin.stamp
+            "{} refused message {refused} and later {} at a different timestamp than {}, which had refused nothing",
+            given.node,
+            given.event.as_action(),
+            twin.node
         ),
-        format!("{}, as without the message", twin.stamp),
+        format!(
+            "{}, as for {} at {}, whose events and wall clock were the same",
+            twin.stamp,
+            twin.event.as_noun(),
+            twin.node
+        ),
         given.stamp.to_string(),
     )
     .at(given.at.max(twin.at))
@@ -377,11 +398,11 @@ pub fn stamps_grow_after_crashes(history: &History, evidence: &mut Evidence) -> 
             return Err(Violation::of(
                 SURVIVES_CRASHES,
                 format!(
-                    "{} answered with {} before its crash and with {} after it",
+                    "{} output timestamp {} before it crashed, and timestamp {} afterwards",
                     after.node, before.stamp, after.stamp
                 ),
-                format!("a stamp greater than {}", before.stamp),
-                format!("{}, while its clock showed {} ms", after.stamp, after.clock_ms),
+                format!("a timestamp greater than {}", before.stamp),
+                format!("{}, while its wall clock showed {} ms", after.stamp, after.clock_ms),
             )
             .at(after.at)
             .because(before.at));

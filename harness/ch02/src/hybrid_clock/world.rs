@@ -78,6 +78,10 @@ impl Workload for Hybrid {
     fn step(request: &Self::Ask, _: NodeId, history: &History<Hybrid>) -> Step<Hybrid> {
         traffic::step(request, history)
     }
+
+    fn reworded(request: &Self::Ask) -> Option<String> {
+        traffic::reworded(request)
+    }
 }
 
 impl Stamping for Hybrid {

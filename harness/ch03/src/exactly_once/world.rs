@@ -115,6 +115,12 @@ impl Workload for Bank {
         if amount + 1 == amounts.end { Step::Ask(request) } else { Step::Repeat { at_ms: 0, node, request } }
     }
 
+    fn reworded(Deposits(account, Range { start, end }): &Deposits) -> Option<String> {
+        let count = end - start;
+        (count > 1)
+            .then(|| format!("is asked to make {count} deposits (of {start} to {}) in {account}, starting", end - 1))
+    }
+
     /// A run ends early when a node stores several times the allowed size. That promise is then broken, and each
     /// request would take longer than the one before.
     fn is_over(history: &History<Bank>) -> bool {

@@ -39,9 +39,9 @@ pub const ALL: u8 = SUM | RECEIPT | STRAY;
 
 // The titles of the sentences of the contract that have no check of their own.
 const AT_MOST_ONCE: &str = "A deposit takes effect at most once";
-const IN_THE_LEDGER: &str = "A deposit that was answered is in the ledger";
+const IN_THE_LEDGER: &str = "An acknowledged deposit is in the ledger";
 const SUM_OF_DEPOSITS: &str = "A balance is a sum of deposits, each counted once";
-const ONLY_OPEN: &str = "A client answers only requests that are open";
+const ONLY_OPEN: &str = "A client responds only to requests that are open";
 
 /// How many requests are open at once in a small cluster.
 pub const WINDOW: usize = 2;
@@ -138,8 +138,8 @@ impl Monitor<Bank> for Books {
         let Some(open) = self.open().next() else { return Ok(()) };
         Err(Violation::of(
             IS_ANSWERED,
-            format!("{open} has no answer after {PATIENCE_MS} ms without faults"),
-            format!("an answer to every open request within {PATIENCE_MS} ms"),
+            format!("{open} still has no response after {PATIENCE_MS} ms without a fault"),
+            format!("a response to every open request within {PATIENCE_MS} ms"),
             "none",
         ))
     }
@@ -234,11 +234,10 @@ impl Books {
                 {
                     return state.record_answer(index, receipt.balance);
                 }
-                let happened =
-                    format!("{node} gave an answer that nobody waits for: balance {}, tag {tag}", receipt.balance);
-                let expected = "one answer to each request, and after a crash no answers to earlier requests";
-                let violation =
-                    Violation::of(ONLY_OPEN, happened, expected, format!("no request is open under tag {tag}"));
+                let happened = format!("{node} responded with tag {tag}, but has no open request with that tag");
+                let expected = "one response to each request, and none to requests from before the client's last crash";
+                let actual = format!("an extra response, with balance {}", receipt.balance);
+                let violation = Violation::of(ONLY_OPEN, happened, expected, actual);
                 return Err(Box::new(Mistake { kind: STRAY, named: Vec::new(), violation }));
             }
             Fact::Shows(Some(holds)) => {
@@ -284,12 +283,15 @@ impl AccountState {
         let neighbours =
             [index.checked_sub(1), Some(index + 1)].into_iter().filter_map(|index| self.answered.get(index?));
         let receipts: Vec<String> =
-            neighbours.clone().map(|(receipt, entry)| format!("{entry} was told {receipt}")).collect();
-        let actual =
-            if receipts.is_empty() { format!("{balance}, in the account's first answer") } else { receipts.join("\n") };
-        let happened = format!("{deposit} was told the balance {balance}, which it can't have produced");
-        let expected =
-            "the balance right after the request's own deposit took effect, a different one for each request";
+            neighbours.clone().map(|(receipt, entry)| format!("{receipt} for {entry}")).collect();
+        let actual = if receipts.is_empty() {
+            format!("{balance}, in the account's first receipt")
+        } else {
+            format!("{balance}, next to {}", receipts.join(" and "))
+        };
+        let happened =
+            format!("the receipt for {deposit} shows balance {balance}, which that deposit can't have produced");
+        let expected = "the balance right after the request's own deposit, so a different one for each request";
         let named = neighbours.chain([&self.answered[index]]).map(|(_, entry)| entry.id()).collect();
         let violation = Violation::of(OWN_RECEIPT, happened, expected, actual);
         Box::new(Mistake { kind: RECEIPT, named, violation })
@@ -318,31 +320,37 @@ impl AccountState {
         let (kind, named, how) = if let Some(entry) = self.unanswered.iter().chain(answered().rev()).find(is_twice) {
             (TWICE, vec![entry.id()], format!("as if {entry} had taken effect twice"))
         } else if let Some(entry) = newest.into_iter().chain(answered().rev()).find(is_missing) {
-            (LOST, vec![entry.id()], format!("as if {entry} had not taken effect, although it was answered"))
+            (LOST, vec![entry.id()], format!("as if {entry} had not taken effect, although it was acknowledged"))
         } else {
             (
                 if holds < answered_sum { LOST } else { TWICE },
                 Vec::new(),
-                "and no set of deposits adds up to that, if each is made once".to_owned(),
+                "a balance that the deposits can't explain".to_owned(),
             )
         };
-        let rest = match &self.unanswered[..] {
-            [] => String::new(),
-            [entry] => format!("\nand perhaps {entry}, once"),
-            all => {
-                let sum: u64 = all.iter().map(|entry| entry.deposit.amount).sum();
-                format!("\nand perhaps some of {} unanswered ones, {sum} in all", all.len())
-            }
+        let open_sum: u64 = self.unanswered.iter().map(|entry| entry.deposit.amount).sum();
+        let max_sum = answered_sum.saturating_add(open_sum);
+        let expected = match self.unanswered.len() {
+            0 => format!("{answered_sum}, the sum of the acknowledged deposits"),
+            1 => format!(
+                "{answered_sum} or {max_sum}: the acknowledged deposits add up to {answered_sum}, and an \
+                 unacknowledged deposit of {open_sum} may count once"
+            ),
+            count => format!(
+                "{answered_sum} from the acknowledged deposits, plus any of {count} unacknowledged ones ({open_sum} \
+                 in total), each at most once"
+            ),
         };
-        let expected = format!("{answered_sum}, the sum of the answered deposits{rest}");
-        let actual = format!(
-            "{holds}, which is {} {}",
-            holds.abs_diff(answered_sum),
-            if holds < answered_sum { "less" } else { "more" }
-        );
+        let actual = if holds < answered_sum {
+            format!("{holds}, which is {} less than the acknowledged deposits add up to", answered_sum - holds)
+        } else if holds > max_sum {
+            format!("{holds}, which is {} more than all deposits to this account add up to", holds - max_sum)
+        } else {
+            holds.to_string()
+        };
         // An answer may reveal a mistake about a deposit of another client.
         let other = newest.filter(|newest| named.iter().all(|id| id.client != newest.client));
-        let when = other.map_or(String::new(), |newest| format!(" when {} answers", newest.client));
+        let when = other.map_or(String::new(), |newest| format!(" when {} responds", newest.client));
         let happened = format!("{} holds {holds} at {}{when}, {how}", self.account, server());
         let title = match kind {
             LOST => IN_THE_LEDGER,

@@ -76,16 +76,14 @@ pub fn in_time<const MISTAKES: u8>(history: &History, evidence: &mut Evidence) -
         let request_ms = requested.at_ms();
         // No node can foresee a fault, so the short deadline also holds before the first one ("Without faults").
         let is_fault_free = looks_fault_free_until(history, request_ms + PROMPT_MS);
-        let (due_ms, circumstances) = match is_fault_free {
-            true => (request_ms + PROMPT_MS, "nothing had failed".to_owned()),
-            false => {
-                (request_ms.max(faults_end_ms) + PATIENCE_MS, format!("nothing had failed since {faults_end_ms} ms"))
-            }
-        };
+        let (within_ms, start_ms) =
+            if is_fault_free { (PROMPT_MS, request_ms) } else { (PATIENCE_MS, request_ms.max(faults_end_ms)) };
+        let due_ms = start_ms + within_ms;
         let end = history.end_of(index, |output| matches!(output, Either::Second(answer) if answer.tag == *tag));
         if end.map_or(history.run.end_ms, |end| end.at_ms()) > due_ms {
             let late = end.filter(|end| matches!(end.fact, Fact::Told(_)));
-            let (within_ms, start) = if is_fault_free { (PROMPT_MS, "") } else { (PATIENCE_MS, " or the last fault") };
+            let start = if start_ms > request_ms { "the faults ended" } else { "the request" };
+            let why = if is_fault_free { ", because nothing had failed" } else { "" };
             let title = match late {
                 Some(_) => IN_TIME,
                 None if history.faults.is_empty() => GETS_A_RECEIPT,
@@ -93,13 +91,11 @@ pub fn in_time<const MISTAKES: u8>(history: &History, evidence: &mut Evidence) -
             };
             let violation = Violation::of(
                 title,
-                format!(
-                    "{node}'s {deposit:?} (asked at {request_ms} ms) had no answer by {due_ms} ms, and {circumstances}"
-                ),
-                format!("an answer within {within_ms} ms of the request{start}"),
+                format!("{node} did not respond in time to the request made at {request_ms} ms: {deposit:?}"),
+                format!("a response by {due_ms} ms, which is {within_ms} ms after {start}{why}"),
                 late.map_or_else(
                     || describe_last_sends(history, node, due_ms),
-                    |late| format!("an answer at {} ms", late.at_ms()),
+                    |late| format!("a response at {} ms", late.at_ms()),
                 ),
             );
             let violation = [requested]
@@ -184,11 +180,12 @@ pub fn small_disks(history: &History, evidence: &mut Evidence) -> Verdict {
     let own = plural(own, "restart");
     let violation = Violation::of(
         SMALL_DISKS,
-        format!("after {answers} answers there were {bytes} bytes on the disk of {node}"),
-        format!("at most {DISK_BYTES} bytes, however many requests and restarts there were"),
+        format!("{node}'s disk held {bytes} bytes after {}", plural(answers as u64, "response")),
+        format!(
+            "at most {DISK_BYTES} bytes, names of values and logs included, after any number of requests and restarts"
+        ),
         format!("{bytes} bytes, after {own} of {node} and {others} of other nodes"),
-    )
-    .by_fine_print("Disks");
+    );
     let at_us = history.facts.iter().rfind(|observed| observed.event <= event).map_or(0, |observed| observed.at_us);
     Err(violation
         .with_remark_at_us(at_us, Lane::from(node), format!("has {bytes} bytes on its disk"))
@@ -213,10 +210,8 @@ pub fn few_messages(history: &History, evidence: &mut Evidence) -> Verdict {
     let first = first.expect("more than that were sent");
     Err(Violation::of(
         FEW_MESSAGES,
-        format!("{sent} messages were sent for {}, and nothing had failed", plural(requests, "request")),
-        format!(
-            "at most {MESSAGES_PER_REQUEST} for each request and {MESSAGES_PER_CLIENT} for each client, so {budget}"
-        ),
+        format!("{sent} messages were sent for {}, although nothing failed", plural(requests, "request")),
+        format!("at most {budget}: {MESSAGES_PER_REQUEST} for each request, and {MESSAGES_PER_CLIENT} for each client"),
         format!("{} from clients and {by_server} from the server, within {} ms", sent - by_server, history.run.end_ms),
     )
     .with_remark_at_us(first.at_us, Lane::from(first.from), "has sent a message too many"))

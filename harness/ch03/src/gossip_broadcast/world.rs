@@ -84,6 +84,14 @@ impl Workload for Gossiping {
         })
     }
 
+    fn reworded(request: &Ask) -> Option<String> {
+        Some(match request {
+            Ask::Broadcast(value) => format!("is asked to broadcast value {value}"),
+            Ask::Next | Ask::Plus(_) => "is asked to broadcast a new value".to_owned(),
+            Ask::Read => "is asked which values it has".to_owned(),
+        })
+    }
+
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::gossip_broadcast());
 
     fn renumber(requests: &mut [Request]) {

@@ -30,7 +30,7 @@ pub fn reaches_all(history: &History, evidence: &mut Evidence) -> Verdict {
         history,
         titles::IN_TIME,
         reach_ms,
-        &format!("within {reach_ms} ms, in a fault-free network (the aim is {aim:?})"),
+        &format!("within {reach_ms} ms, the limit for `Aim::{aim:?}` in a fault-free network"),
     )?;
     is_safe(history)
 }
@@ -66,17 +66,18 @@ fn delivery_times(
             let title = if delivery.is_some() { late_title } else { REACHES_ALL };
             let violation = |actual| {
                 let happened = format!(
-                    "{node} had not delivered {value} by {due_ms} ms, although {} was handed it at {at_ms} ms",
+                    "{node} had not delivered value {value} by {due_ms} ms, although {} was asked to broadcast it at \
+                     {at_ms} ms",
                     requested.node
                 );
                 Violation::of(title, happened, format!("{node} delivers it {in_time}"), actual).because(requested.event)
             };
             return Err(match delivery {
-                Some(late) => violation(format!("it did at {} ms", late.at_ms())).at(late.event),
+                Some(late) => violation(format!("a delivery at {} ms", late.at_ms())).at(late.event),
                 None => {
                     let others = a_few(history.nodes().filter(|node| first_deliveries.contains_key(&(*node, value))));
                     let words = format!("has not delivered {value}");
-                    violation(format!("it never did; {others} did")).with_remark_at_ms(
+                    violation(format!("no delivery at {node}; {others} delivered it")).with_remark_at_ms(
                         due_ms.min(history.run.end_ms),
                         Lane::from(node),
                         words,
@@ -111,11 +112,11 @@ pub fn falls_silent(history: &History, evidence: &mut Evidence) -> Verdict {
     Err(Violation::of(
         SILENCE,
         format!(
-            "{nodes} sent {messages} within {IDLE_MS} ms, though there had been no new value and no fault for \
-             {REPAIR_MS} ms before"
+            "{nodes} sent {messages} within {IDLE_MS} ms, although there had been no new value and no fault for \
+             {REPAIR_MS} ms"
         ),
         format!("at most {} messages: {IDLE_MESSAGES} for each node", IDLE_MESSAGES * up),
-        format!("{idle_messages} from {from_ms} ms on; {}", busiest_link(worst)),
+        format!("{idle_messages}, starting at {from_ms} ms; {}", busiest_link(worst)),
     )
     .with_remark_at_us(last.at_us, Lane::from(last.from), "still sends"))
 }
@@ -145,7 +146,7 @@ fn busiest_link(sends: &[Sends]) -> String {
     let mut links = BTreeMap::new();
     sends.iter().for_each(|sends| *links.entry((sends.from, sends.to)).or_insert(0) += sends.count);
     let busiest = links.into_iter().max_by_key(|(_, count)| *count);
-    busiest.map_or(String::new(), |((from, to), count)| format!("the busiest link, {from} to {to}, had {count}"))
+    busiest.map_or(String::new(), |((from, to), count)| format!("the busiest link, {from} to {to}, carried {count}"))
 }
 
 /// Whether the messages per value and the times of the deliveries stay within the bounds of the run's aim.
@@ -159,7 +160,7 @@ pub fn keeps_bounds(history: &History, evidence: &mut Evidence) -> Verdict {
     let values = history.requests().count() as u64;
     let sent = history.sent();
     if values > 0 && sent >= max_messages * values {
-        return Err(Violation::of(
+        let violation = Violation::of(
             title,
             format!(
                 "{} were sent for {} within {} ms",
@@ -167,26 +168,31 @@ pub fn keeps_bounds(history: &History, evidence: &mut Evidence) -> Verdict {
                 plural(values, "value"),
                 history.run.end_ms
             ),
-            format!("less than {max_messages} messages per value, counting all kinds of messages"),
+            format!("fewer than {max_messages} messages per value, counting all kinds of messages"),
             format!(
                 "{}.{} messages per value; {}",
                 sent / values,
                 sent * 10 / values % 10,
                 busiest_link(&history.sends)
             ),
-        )
-        .by_fine_print("The measurement")
-        .with_remark_at_ms(history.run.end_ms, Lane::WORLD, "the measurement ends, with too many messages")
-        .with_brief_diagram());
+        );
+        // The fine print says for how long messages count. That matters only if those after the last request decide.
+        let last_us = history.requests().last().map_or(0, |(_, requested, _)| requested.at_us);
+        let early: u64 = history.sends.iter().filter(|sends| sends.at_us <= last_us).map(|sends| sends.count).sum();
+        let violation =
+            if early < max_messages * values { violation.by_fine_print("The measurement") } else { violation };
+        return Err(violation
+            .with_remark_at_ms(history.run.end_ms, Lane::WORLD, "the measurement ends, with too many messages")
+            .with_brief_diagram());
     }
     // The contract's bound is exclusive, and that of `delivery_times` is inclusive.
-    let deliveries = delivery_times(history, title, max_ms - 1, &format!("within less than {max_ms} ms"))?;
+    let deliveries = delivery_times(history, title, max_ms - 1, &format!("in less than {max_ms} ms"))?;
     match deliveries.get(deliveries.len().saturating_sub(1) / 2) {
         Some((actual_median_ms, event)) if *actual_median_ms >= median_ms => Err(Violation::of(
             title,
             format!("half of all deliveries took {actual_median_ms} ms or longer"),
-            format!("half of them take less than {median_ms} ms"),
-            format!("a median of {actual_median_ms} ms, and {} ms at most", deliveries[deliveries.len() - 1].0),
+            format!("a median of less than {median_ms} ms"),
+            format!("a median of {actual_median_ms} ms; the slowest took {} ms", deliveries[deliveries.len() - 1].0),
         )
         .at(*event)),
         _ => is_safe(history),

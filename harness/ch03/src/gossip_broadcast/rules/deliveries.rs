@@ -40,18 +40,18 @@ impl Once {
             Answer::Values(values) => values,
         };
         let broken = |happened: &str, expected: &str| {
-            let verb = if matches!(answer, Answer::Values(_)) { "answers that it has " } else { "" };
+            let verb = if matches!(answer, Answer::Values(_)) { "responds that it has " } else { "" };
             Err(Violation::of(ONCE, format!("{node} {happened}"), expected, format!("{node} {verb}{answer}")))
         };
         if let Some(value) = reported.iter().find(|value| !self.handed_in.contains_key(value)) {
-            let expected = "values that clients have handed in, and no others";
-            return broken(&format!("reported {value}, which nobody had handed in"), expected);
+            let expected = "only values that some node was asked to broadcast";
+            return broken(&format!("reported value {value}, which no node had been asked to broadcast"), expected);
         }
         let read = match answer {
             Answer::Delivered(value) if !delivered.insert(*value) => {
                 return broken(
-                    &format!("delivered {value} twice between two boots"),
-                    "each value once between two boots, however often a node hears of it",
+                    &format!("delivered value {value} twice without restarting in between"),
+                    "each value is delivered once between restarts, however often the node receives it",
                 );
             }
             Answer::Delivered(value) => {
@@ -62,18 +62,21 @@ impl Once {
         };
         self.open_reads.retain(|_, reads| !reads.is_empty());
         let Some(due_before_read) = read else {
-            return broken("said what it has, without a new request to read", "one answer to each request to read");
+            return broken("listed its values without a read request", "one response to each read request");
         };
         if let Some(value) = due_before_read.iter().find(|value| self.handed_in[value] == Some(node)) {
             return broken(
-                &format!("was handed {value}, then asked what it has, and had not delivered {value} when it answered"),
-                "delivery of a value before the end of the handler that was handed it",
+                &format!("was asked to broadcast value {value}, but responded to a later read before delivering it"),
+                "a node delivers its own value before the handler of the broadcast request ends",
             );
         }
         // A read may have more than was delivered: after a restart, a node need not deliver its old values again.
         delivered.difference(reported).next().map_or(Ok(()), |value| {
             let all = Answer::Values(delivered.clone());
-            broken(&format!("was asked what it has and left out {value}"), &format!("all that it has delivered: {all}"))
+            broken(
+                &format!("left value {value} out of its response to a read"),
+                &format!("every value that it has delivered: {all}"),
+            )
         })
     }
 }
@@ -102,12 +105,7 @@ impl Monitor<Gossiping> for Once {
 
     fn settled(&self) -> Verdict {
         let silent = |node| {
-            Violation::of(
-                ONCE,
-                format!("{node} was asked what it has and did not answer"),
-                "one answer, at once",
-                "none",
-            )
+            Violation::of(ONCE, format!("{node} did not respond to a read request"), "one response, at once", "none")
         };
         self.open_reads.keys().next().map_or(Ok(()), |node| Err(silent(node)))
     }
@@ -166,15 +164,20 @@ impl Everywhere {
             let missing: Vec<u64> = all.difference(has).copied().collect();
             let first = missing.first()?;
             let holders = self.has.iter().filter(|(_, has)| has.contains(first)).map(|(node, _)| *node);
+            let noun = if missing.len() == 1 { "value" } else { "values" };
             let violation = Violation::of(
                 REACHES_ALL,
                 format!(
-                    "after {} ms with no new value and no fault, {node} still lacked {}",
-                    self.within_ms,
-                    a_few(&missing)
+                    "{node} was still missing {noun} {} after {} ms with no new value and no fault",
+                    a_few(&missing),
+                    self.within_ms
                 ),
-                "all values at all nodes",
-                format!("{first} is at {}; {node} has {}", a_few(holders), plural(has.len() as u64, "value")),
+                "every node has every value",
+                format!(
+                    "value {first} is held by {}; {node} has {}",
+                    a_few(holders),
+                    plural(has.len() as u64, "value")
+                ),
             );
             Some((*node, *first, violation))
         })
@@ -232,7 +235,8 @@ struct Origin {
 impl Origin {
     /// Adds this request to a violation about its value.
     fn add_to(self, violation: Violation, value: u64) -> Violation {
-        let expected = format!("{}: {} was handed {value} at {} ms", violation.expected, self.node, self.at_ms);
+        let expected =
+            format!("{}; {} was asked to broadcast value {value} at {} ms", violation.expected, self.node, self.at_ms);
         Violation { expected, ..violation }.because(self.event)
     }
 }

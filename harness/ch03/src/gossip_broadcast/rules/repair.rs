@@ -96,19 +96,19 @@ fn repaired_in_time(history: &History) -> Verdict {
             continue;
         }
         let violation = |node, failure: String, actual: String| {
-            let happened = format!("{node} {failure}, although {origin} was handed it at {at_ms} ms");
+            let happened = format!("{node} {failure}, although {origin} was asked to broadcast it at {at_ms} ms");
             let expected = match faults_end_ms > at_ms {
                 true => format!(
                     "every node has it by {due_ms} ms: {}, and a repair may take {REPAIR_MS} ms",
                     history.calm_in_words(faults_end_ms)
                 ),
-                false => format!("every node has it by {due_ms} ms, which is {REPAIR_MS} ms after it was handed in"),
+                false => format!("every node has it by {due_ms} ms, which is {REPAIR_MS} ms after the request"),
             };
             Violation::of(titles::of_missing(history, node, value), happened, expected, actual).because(requested.event)
         };
         if let Some((read, _)) = reads.iter().find(|(read, has)| read.at_ms() > due_ms && !has.contains(&value)) {
-            let failure = format!("still lacked {value} at {} ms", read.at_ms());
-            let actual = format!("its answer at {} ms left it out", read.at_ms());
+            let failure = format!("was still missing value {value} at {} ms", read.at_ms());
+            let actual = format!("{}'s response to a read left it out", read.node);
             return Err(violation(read.node, failure, actual).at(read.event));
         }
         let has_crashed_since = |node: &NodeId| crashed.get(node).is_some_and(|crash_index| *crash_index >= index);
@@ -119,7 +119,7 @@ fn repaired_in_time(history: &History) -> Verdict {
             let others = deliveries_in_words(history, value, due_ms);
             let late =
                 first_deliveries.get(&(node, value)).map_or("never did".to_owned(), |ms| format!("did at {ms} ms"));
-            let failure = format!("had not delivered {value} by {due_ms} ms");
+            let failure = format!("had not delivered value {value} by {due_ms} ms");
             let violation = violation(node, failure, format!("{others}; {node} {late}"));
             return Err(violation.with_remark_at_ms(
                 due_ms.min(history.run.end_ms),

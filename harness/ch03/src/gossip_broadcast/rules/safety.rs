@@ -35,13 +35,13 @@ pub fn is_safe(history: &History) -> Verdict {
             continue;
         }
         let (was, done) = match request {
-            Request::Broadcast(value) => (format!("handed {value}"), "a delivery"),
-            Request::Read => ("asked what it has".to_owned(), "an answer"),
+            Request::Broadcast(value) => (format!("asked to broadcast value {value}"), "a delivery"),
+            Request::Read => ("asked which values it has".to_owned(), "a response"),
         };
         let late = end.filter(|end| matches!(end.fact, Fact::Told(_)));
         let violation = Violation::of(
             ONCE,
-            format!("{} was {was} at {} ms, and the handler ended without {done}", requested.node, requested.at_ms()),
+            format!("{} was {was} at {} ms, but the handler ended without {done}", requested.node, requested.at_ms()),
             format!("{done} before the handler ends"),
             late.map_or("none".to_owned(), |late| format!("{done} {} ms later", late.at_ms() - requested.at_ms())),
         );

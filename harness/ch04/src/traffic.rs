@@ -9,17 +9,21 @@ use render::explain::{list_in_words, plural};
 /// For how long one node had sent nothing to another at this time.
 pub fn silence<X: Workload>(history: &History<X>, from: NodeId, to: NodeId, at_us: u64) -> String {
     match history.sends.iter().rfind(|sends| (sends.from, sends.to) == (from, to) && sends.at_us <= at_us) {
-        Some(last) => format!("{from} had last sent to {to} {} ms before", (at_us - last.at_us) / 1_000),
-        None => format!("{from} had sent nothing to {to} yet"),
+        Some(last) => format!("{from} had last sent {to} a message {} ms earlier", (at_us - last.at_us) / 1_000),
+        None => format!("{from} had not yet sent {to} any message"),
     }
 }
 
-/// How messages that were sent at these times were spread: "at 14 moments, up to 6 at once".
+/// How messages that were sent at these times were spread: "in 14 bursts of up to 6".
 pub fn bursts(sent_at: impl Iterator<Item = u64>) -> String {
     let mut moments = BTreeMap::new();
     sent_at.for_each(|at| *moments.entry(at).or_insert(0) += 1);
     let max_at_once = moments.values().max().unwrap_or(&0);
-    format!("at {}, up to {max_at_once} at once", plural(moments.len() as u64, "moment"))
+    match moments.len() {
+        1 => "all at once".to_owned(),
+        _ if *max_at_once == 1 => "one at a time".to_owned(),
+        count => format!("in {count} bursts of up to {max_at_once}"),
+    }
 }
 
 /// How close together messages were sent: "within 5 ms", or "in the same millisecond".
@@ -33,7 +37,7 @@ pub fn around(periods_ms: &[(u64, Option<u64>)], at_ms: u64) -> String {
     let first = begun.saturating_sub(1).min(periods_ms.len().saturating_sub(2));
     let spelled_out = periods_ms[first..].iter().take(2).map(|(from_ms, until_ms)| match until_ms {
         Some(until_ms) => format!("from {from_ms} ms to {until_ms} ms"),
-        None => format!("from {from_ms} ms to the end"),
+        None => format!("from {from_ms} ms to the end of the run"),
     });
     let others = (periods_ms.len() > 2).then(|| plural(periods_ms.len() as u64 - 2, "other time"));
     list_in_words(&spelled_out.chain(others).collect::<Vec<_>>())
@@ -48,6 +52,6 @@ mod tests {
         let periods = [(1, Some(2)), (3, Some(4)), (7, None)];
         assert_eq!(around(&periods[..1], 9), "from 1 ms to 2 ms");
         assert_eq!(around(&periods, 0), "from 1 ms to 2 ms, from 3 ms to 4 ms and 1 other time");
-        assert_eq!(around(&periods, 9), "from 3 ms to 4 ms, from 7 ms to the end and 1 other time");
+        assert_eq!(around(&periods, 9), "from 3 ms to 4 ms, from 7 ms to the end of the run and 1 other time");
     }
 }

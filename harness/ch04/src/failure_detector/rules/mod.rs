@@ -112,7 +112,8 @@ fn slow_is_not_dead(timeline: &Timeline<'_>) -> Verdict {
     let history = timeline.history;
     let until_ms = timeline.only_crashes_until_ms(0);
     if let Some(wrong) = timeline.suspicion_during(LEARN_MS..until_ms, |_| history.run.nodes <= MAX_SMALL_CLUSTER) {
-        let expected = format!("nobody suspects anybody from {LEARN_MS} ms on: all are up, however long messages take");
+        let expected =
+            format!("no suspicions from {LEARN_MS} ms on, because all nodes are up, however slow their messages are");
         let title = if is_network_fast(history) { SUSPICIONS_STOP } else { SLOW_IS_NOT_DEAD };
         return Err(timeline.false_suspicion_violation(title, wrong, LEARN_MS, expected));
     }
@@ -120,9 +121,8 @@ fn slow_is_not_dead(timeline: &Timeline<'_>) -> Verdict {
     let is_long = |it: &Suspicion<'_>| it.until_ms.min(until_ms) > it.from_ms.max(START_MS) + SLIP_MS;
     let Some(wrong) = timeline.of_others().find(|it| is_fast && is_long(it)) else { return Ok(()) };
     let expected = format!(
-        "all {} nodes are up and messages are fast, so from {START_MS} ms on nobody is suspected for longer than \
-         {SLIP_MS} ms at a time",
-        history.run.nodes
+        "from {START_MS} ms on, no suspicion lasts longer than {SLIP_MS} ms, because all nodes are up and messages are \
+         fast"
     );
     Err(timeline.false_suspicion_violation(SHORT_MISTAKES, wrong, wrong.from_ms.max(START_MS) + SLIP_MS, expected))
 }
@@ -155,14 +155,17 @@ fn stutter_is_learned(timeline: &Timeline<'_>, node: NodeId, pause_ms: u64, peri
     };
     let is_wrong = |it: &Suspicion<'_>| it.of == node && (!is_brief(it) || is_repeated(it));
     let Some(wrong) = timeline.suspicion_during(period_ms.clone(), is_wrong) else { return Ok(()) };
-    let mut expected = format!(
-        "from {learned_ms} ms on nobody suspects {node}: it is alive, and for {LEARN_MS} ms it has been pausing for \
-         {pause_ms} ms at a time"
-    );
     if !is_brief(wrong) {
+        let expected = format!(
+            "no node suspects {node} from {learned_ms} ms on: its pauses of {pause_ms} ms have been recurring for \
+             {LEARN_MS} ms by then"
+        );
         return Err(timeline.false_suspicion_violation(STUTTER, wrong, learned_ms, expected));
     }
-    expected += &format!("; {} has already had its one near miss", wrong.by);
+    let expected = format!(
+        "from {learned_ms} ms on, {} suspects {node} at most once: it only pauses, for {pause_ms} ms at a time",
+        wrong.by
+    );
     Err(timeline.false_suspicion_violation(STUTTER, wrong, learned_ms, expected).by_fine_print("A near miss"))
 }
 
@@ -176,10 +179,14 @@ fn is_trusted_again(
     let FaultPeriod { kind, from_ms, until_ms: back_ms } = *episode;
     let trusted_ms = back_ms + TRUST_MS;
     if let Some(wrong) = timeline.suspicion_during(trusted_ms..next_ms, |it| is_affected(it.of)) {
-        let expected = format!(
-            "{} is back at {back_ms} ms, so nobody suspects it from {trusted_ms} ms on, {TRUST_MS} ms later",
-            wrong.of
-        );
+        let recovery = match kind {
+            FaultKind::Crash(_) => "it restarted",
+            FaultKind::Pause(_) => "it resumed",
+            FaultKind::Stutter(..) => "its pauses ended",
+            FaultKind::Partition | FaultKind::Storm => "the network healed",
+        };
+        let expected =
+            format!("no node suspects {} from {trusted_ms} ms on, which is {TRUST_MS} ms after {recovery}", wrong.of);
         // A pause that follows a restart at once is part of that episode.
         let has_just_restarted =
             |node| (0..=PAUSE_AFTER_RESTART_MS).any(|ms| timeline.is_down(node, from_ms.saturating_sub(ms + 1)));
@@ -205,7 +212,7 @@ fn own_pause_causes_no_suspicion(
     let next_ms = timeline.next_fault_ms(episode, |kind| kind != FaultKind::Pause(node));
     // A suspicion also counts if the node resumes with it, and the waiting messages end it at once.
     let Some(wrong) = timeline.suspicion_during(resumed_ms - 1..next_ms, |it| it.by == node) else { return Ok(()) };
-    let expected = format!("{node} suspects nobody: it was {node} itself that was paused, not {}", wrong.of);
+    let expected = format!("{node} suspects no node, because it was {node} itself that was paused, not {}", wrong.of);
     Err(timeline.false_suspicion_violation(OWN_PAUSE, wrong, resumed_ms - 1, expected))
 }
 
@@ -218,7 +225,7 @@ fn suspicions_settle(timeline: &Timeline<'_>, over_ms: u64) -> Verdict {
     }
     let why = format!("after {SETTLE_MS} ms without a fault");
     if let Some(wrong) = timeline.suspicion_during(from_ms..until_ms, |it| !timeline.is_down(it.of, from_ms)) {
-        let expected = format!("{} is not down, so nobody suspects it from {from_ms} ms on, {why}", wrong.of);
+        let expected = format!("{} is up, so no node suspects it from {from_ms} ms on, {why}", wrong.of);
         let title = if has_fault(timeline.history) { ALL_IS_KNOWN } else { TRUSTED };
         return Err(timeline.false_suspicion_violation(title, wrong, from_ms, expected));
     }
@@ -233,7 +240,7 @@ fn suspicions_settle(timeline: &Timeline<'_>, over_ms: u64) -> Verdict {
 fn not_itself(timeline: &Timeline<'_>) -> Verdict {
     let wrong = timeline.suspicions.iter().find(|suspicion| suspicion.by == suspicion.of);
     wrong.map_or(Ok(()), |wrong| {
-        let expected = "a node that can suspect is alive, so it is never among its own suspects";
+        let expected = "a node never suspects itself: if its code runs, it is alive";
         Err(timeline.false_suspicion_violation(NOT_ITSELF, wrong, 0, expected.to_owned()))
     })
 }
@@ -259,11 +266,11 @@ fn messages_are_few(timeline: &Timeline<'_>) -> Verdict {
                 FEW_MESSAGES,
                 format!("{node} sent {messages} between {from_ms} ms and {at_ms} ms, in a cluster of {nodes} nodes"),
                 format!(
-                    "at most {MESSAGES_A_WINDOW} from each node within {WINDOW_MS} ms, however many nodes there are"
+                    "at most {MESSAGES_A_WINDOW} from each node in {WINDOW_MS} ms, replies included, in a cluster of \
+                     any size"
                 ),
                 format!("{messages} {}, sent {}", within(at_ms - from_ms), bursts(counted)),
             );
-            let violation = violation.by_fine_print("Messages");
             return Err(violation.with_remark_at_us(*at_us, Lane::from(*node), "has sent too many messages"));
         }
     }

@@ -75,12 +75,12 @@ fn suspicions_are_right(
         let is_wrong = |of: &NodeId| *of != by && is_checked(*of) && suspects.contains(of) == history.up[of.index()];
         let Some(of) = history.nodes().find(is_wrong) else { continue };
         let (words, truth, expected) = match history.up[of.index()] {
-            true => (format!("still suspects {of}"), "up", format!("nobody suspects {of}")),
+            true => (format!("still suspects {of}"), "up", format!("no node suspects {of}")),
             false => (format!("does not suspect {of}"), "down", format!("every node that is up suspects {of}")),
         };
         let title = if history.up[of.index()] { title } else { CRASH_IS_NOTICED };
         let happened = format!("after {after_ms} ms without a fault, {by} {words}, although {of} is {truth}");
-        let violation = Violation::of(title, happened, expected, format!("the suspects of {by} are {suspects:?}"));
+        let violation = Violation::of(title, happened, expected, format!("{by}'s suspects are {suspects:?}"));
         return Err(violation.with_remark_at_ms(history.run.end_ms, Lane::from(by), words));
     }
     Ok(())

@@ -243,19 +243,21 @@ impl<'a> Timeline<'a> {
             if until_ms <= from_ms || last.is_some_and(|last| last.from_ms <= from_ms) {
                 continue;
             }
+            // The report points to the moment at which the suspicion ended too early, or else to the missed deadline.
+            let at_deadline = self.suspicion_during(from_ms..from_ms + 1, |it| (it.by, it.of) == (by, of));
+            let early_end = at_deadline.and_then(|it| it.ended);
+            let mistake = match early_end {
+                Some(_) => format!("stopped suspecting {of}"),
+                None => format!("did not suspect {of} at the deadline"),
+            };
             let violation = Violation::of(
                 title,
-                format!(
-                    "{by} did not suspect {of} continuously from {from_ms} ms on, although {of} was down from {} ms on",
-                    dead.from_ms
-                ),
+                format!("{by} {mistake}, although {of} had been down since {} ms", dead.from_ms),
                 format!("every node that is up suspects {of} from {from_ms} ms on, {why}"),
                 self.describe(by, of, from_ms),
             )
             .because(dead.crashed);
-            // The report points to the moment at which the suspicion ended too early, or else to the missed deadline.
-            let at_deadline = self.suspicion_during(from_ms..from_ms + 1, |it| (it.by, it.of) == (by, of));
-            return Err(match at_deadline.and_then(|it| it.ended) {
+            return Err(match early_end {
                 Some(ended) => violation.at(ended.event),
                 None => {
                     let is_before = |it: &&Suspicion| (it.by, it.of) == (by, of) && it.until_ms <= from_ms;
@@ -277,12 +279,19 @@ impl<'a> Timeline<'a> {
         expected: String,
     ) -> Violation {
         let Suspicion { by, of, from_ms, until_ms, began, ended } = *wrong;
-        let until = if ended.is_some() { format!("{until_ms} ms") } else { "the end".to_owned() };
-        let mut happened = format!("{by} suspected {of} from {from_ms} ms to {until}");
-        if by != of {
-            happened += &format!("; when that began, {}", silence(self.history, of, by, began.at_us));
+        let until = if ended.is_some() { format!("{until_ms} ms") } else { "the end of the run".to_owned() };
+        let suspect = if by == of { "itself".to_owned() } else { of.to_string() };
+        let happened = format!("{by} suspected {suspect} from {from_ms} ms to {until}");
+        let mut actual = if by == of {
+            format!("`suspects` returned a set that contains {by}")
+        } else {
+            format!("when the suspicion began, {}", silence(self.history, of, by, began.at_us))
+        };
+        let is_earlier = |it: &&Suspicion| (it.by, it.of) == (by, of) && it.from_ms < from_ms;
+        if let Some(earlier) = self.suspicions.iter().rfind(is_earlier) {
+            actual += &format!("; the previous suspicion ended at {} ms", earlier.until_ms);
         }
-        let violation = Violation::of(title, happened, expected, self.describe(by, of, from_ms));
+        let violation = Violation::of(title, happened, expected, actual);
         if from_ms >= due_ms {
             return violation.at(began.event);
         }

@@ -20,7 +20,7 @@ use super::super::world::nodes::History;
 use super::violations::{WRITE_IS_ANSWERED, end_at_deadline, with_last_lease};
 
 /// The title of a sentence of the contract that has no check of its own.
-const TRUE_ANSWERS: &str = "A client's answers are true, and each comes once";
+const TRUE_ANSWERS: &str = "A client's outputs are true, and each comes once";
 
 /// A client's answers are true: it says that it has the lock or has lost it only when that is so, and it answers a
 /// write once.
@@ -43,30 +43,25 @@ pub fn true_answers(history: &History) -> Verdict {
             (Answer::Acquired(_), Phase::Waiting) if begins_to_hold() => continue,
             // Converting a drifting clock to real time rounds, so a punctual `Lost` may seem slightly early.
             (Answer::Lost, _) if held_until_us(&holds, client, observed.at_us + ROUNDING_US).is_some() => {
-                "`holds_until_ms` says that it is the holder"
+                "its `holds_until_ms` says that it is still the holder"
             }
             (Answer::Acquired(_), Phase::Waiting) if held_until_us(&holds, client, observed.at_us).is_none() => {
-                "`holds_until_ms` does not say so"
+                "its `holds_until_ms` does not say that it is the holder"
             }
             (Answer::Acquired(_), Phase::Waiting) | (Answer::Lost, Phase::Holding(_)) => continue,
             // The fine print "Lost and released" allows `Lost` if the lease was over before the release.
             (Answer::Lost, Phase::Idle) if late_release_us(history, client, index).is_some() => continue,
-            (Answer::Acquired(_), _) => "it was not asked for the lock, or has it already",
+            (Answer::Acquired(_), _) => "it was not asked for the lock, or already has it",
             (Answer::Lost, _) => "it did not have the lock, or had released it",
             (Answer::Written(value) | Answer::Failed(value), _) if pending_write(client, before) == Some(value) => {
                 continue;
             }
-            (Answer::Written(_) | Answer::Failed(_), _) => "nobody waits for that answer",
+            (Answer::Written(_) | Answer::Failed(_), _) => "it has no open write of that value",
         };
         let title = if answer == Answer::Lost { LOSS_IS_KNOWN } else { TRUE_ANSWERS };
-        let expected = "one answer to each request, and `Lost` only when a lease is over";
-        return Err(Violation::of(
-            title,
-            format!("{client} answers: {answer}; but {why}"),
-            expected,
-            answer.to_string(),
-        )
-        .at(observed.event));
+        let expected = "one response to each request, and `Lost` only when a lease is over";
+        let happened = format!("{client} output `{answer:?}`, but {why}");
+        return Err(Violation::of(title, happened, expected, format!("`{answer:?}`")).at(observed.event));
     }
     Ok(())
 }
@@ -111,9 +106,9 @@ fn reported_in_time(
     }
     let violation = Violation::of(
         title,
-        format!("{client} has not been the holder since {} ms, and has not said {what}", over_us / 1_000),
+        format!("{client} has not been the holder since {} ms, but has not reported {what}", over_us / 1_000),
         format!("`Lost`, and `Failed` for an open write, within {NOTICE_MS} ms on its clock"),
-        format!("no such answer by {} ms", due_us / 1_000),
+        format!("no such output by {} ms", due_us / 1_000),
     );
     Err(end_at_deadline(violation, due_us, client, format!("has not said {what}")))
 }

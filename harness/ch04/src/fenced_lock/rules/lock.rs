@@ -65,7 +65,7 @@ fn one_holder_despite(history: &History, promise: &'static str, has_fault: impl 
             title,
             format!("{} and {} both consider themselves the holder at {at_ms} ms", first.client, second.client),
             format!(
-                "at most one holder, each by its own clock; a lease is {lease_ms} ms, and `drift_ppm` is {drift_ppm}"
+                "at most one holder, each judging by its own clock (`lease_ms`: {lease_ms}, `drift_ppm`: {drift_ppm})"
             ),
             overlap_in_words(history, second.from_us, first.until_us.min(second.until_us)),
         );
@@ -82,7 +82,7 @@ fn overlap_in_words(history: &History, from_us: u64, until_us: u64) -> String {
     if until_us <= last_us.saturating_add(2 * history.run.extra.lease_ms * 1_000) {
         format!("two holders for {} ms", ms_of_us(until_us.saturating_sub(from_us)))
     } else {
-        "two holders, and both claim the lock for more than two leases to come".to_owned()
+        "two holders, both claiming the lock for more than two further leases".to_owned()
     }
 }
 
@@ -95,7 +95,7 @@ pub fn tokens_grow(history: &History) -> Verdict {
             let holder = earlier.node;
             let violation = Violation::of(
                 TOKENS_GROW,
-                format!("{client} has acquired the lock with {token}, after {holder} had it with {greatest}"),
+                format!("{client} acquired the lock with {token}, after {holder} had held it with {greatest}"),
                 format!("a token greater than {}", greatest.0),
                 token.to_string(),
             );

@@ -73,9 +73,14 @@ fn fenced(history: &History, title: &'static str, must_be_refused: fn(&Write, &W
         let is_behind = |(last, _): &(Write, EventId)| must_be_refused(&write, last);
         if let Some((Write { holder, token, .. }, earlier)) = before.replace((write, observed.event)).filter(is_behind)
         {
-            let happened =
-                format!("the storage ({}) {write}, and takes it, after a write of {holder} with {token}", storage());
-            return Err(Violation::of(title, happened, "refused", "taken").at(observed.event).because(earlier));
+            let happened = format!(
+                "the storage ({}) accepted value {} from {} with {}, after a write from {holder} with {token}",
+                storage(),
+                write.value,
+                write.holder,
+                write.token
+            );
+            return Err(Violation::of(title, happened, "`Refused`", "`Taken`").at(observed.event).because(earlier));
         }
     }
     Ok(())

@@ -40,21 +40,28 @@ pub fn lock_kept(history: &History) -> Verdict {
             let lost_ms = lost_us / 1_000;
             let happened = match claimed_us {
                 Some(_) => format!(
-                    "{client} had the lock ({token}) since {since_ms} ms and lost it at {lost_ms} ms, while alive and \
-                     connected"
+                    "{client} lost the lock at {lost_ms} ms while running and connected, after holding it ({token}) \
+                     since {since_ms} ms"
                 ),
                 None => format!(
-                    "{client} answered `Acquired` ({token}) at {since_ms} ms, but its `holds_until_ms` did not return a \
-                     time in the future then"
+                    "{client} output `Acquired` ({token}) at {since_ms} ms, but its `holds_until_ms` did not return a \
+                     future time"
                 ),
             };
             let violation = Violation::of(
                 HOLDER_KEEPS,
                 happened,
-                "a living holder keeps the lock until it releases it",
-                format!("it held it for {} ms, and a lease is {} ms", lost_ms - since_ms, history.run.extra.lease_ms),
+                "a running holder keeps the lock until it releases it",
+                format!(
+                    "it held the lock for {} ms, with leases of {} ms",
+                    lost_ms - since_ms,
+                    history.run.extra.lease_ms
+                ),
             );
-            let violation = with_last_lease(violation, history, client, lost_us).by_fine_print("Keeping the lock");
+            let violation = with_last_lease(violation, history, client, lost_us);
+            // The fine print says which faults may cost a holder the lock.
+            let is_about_faults = claimed_us.is_some() && !history.faults.is_empty();
+            let violation = if is_about_faults { violation.by_fine_print("Keeping the lock") } else { violation };
             return Err(match (claimed_us, ended.filter(|_| has_said_lost)) {
                 (None, _) => violation.at(began.event),
                 (Some(_), Some(output)) => violation.because(began.event).at(output.event),
@@ -96,10 +103,10 @@ fn never_free_violation(
     due_us: u64,
 ) -> Violation {
     let last = holds.iter().filter(|hold| hold.until_us <= free_us).max_by_key(|hold| hold.until_us);
-    let free = last.map_or("Nobody has held it yet".to_owned(), |last| {
-        format!("Nobody has held it since {} ms ({} was the last)", last.until_us / 1_000, last.client)
+    let free = last.map_or("no client has held it yet".to_owned(), |last| {
+        format!("it has been free since {} ms (last holder: {})", last.until_us / 1_000, last.client)
     });
-    let why = format!("{free}, and there has been no fault for {} ms", (due_us - free_us) / 1_000);
+    let why = format!("{free} and nothing has failed for {} ms", (due_us - free_us) / 1_000);
     let holder_has_died = last.is_some_and(|last| crashes_during(history, last.client, last.from_us..=last.until_us));
     let title = if holder_has_died { FREE_AGAIN } else { FREE_LOCK_IS_GRANTED };
     let derivation = format!("{} ms + 2 leases of {} ms + 1000 ms", free_us / 1_000, history.run.extra.lease_ms);
@@ -167,9 +174,9 @@ fn still_waiting_violation(
     let next = periods(history).find(|period| period.phase != Phase::Waiting && period.began.at_us > due_us);
     let violation = Violation::of(
         title,
-        format!("{} has waited for the lock since {} ms. {why}", asked.node, asked.at_ms()),
+        format!("{} has been waiting for the lock since {} ms, although {why}", asked.node, asked.at_ms()),
         format!("a waiting client has the lock by {} ms: {derivation}", due_us / 1_000),
-        next.map_or(format!("nobody gets it, and the run ends at {} ms", history.run.end_ms), |next| {
+        next.map_or(format!("no client gets it before the run ends at {} ms", history.run.end_ms), |next| {
             format!("{} gets it only at {} ms", next.client, next.began.at_ms())
         }),
     );

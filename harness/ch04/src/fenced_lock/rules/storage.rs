@@ -18,10 +18,10 @@ use super::super::{EQUAL_TOKEN, OLDER_TOKEN};
 use super::violations::end_at_deadline;
 
 // The titles of sentences of the contract that have no check of their own.
-const STORAGE_ANSWERS: &str = "The storage answers each write in time, and names its value";
+const STORAGE_ANSWERS: &str = "The storage responds to each write in time, with that write's value";
 const SAME_HOLDER: &str = "A holder may write again with the same token";
-const VALUE_IS_SHOWN: &str = "The storage has the value that it has taken last";
-const VALUE_IS_DURABLE: &str = "After a crash, the storage remembers what it has answered";
+const VALUE_IS_SHOWN: &str = "The storage holds the last value that it accepted";
+const VALUE_IS_DURABLE: &str = "After a crash, the storage remembers what it has acknowledged";
 
 /// The outcome of an input write.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,15 +37,17 @@ enum Outcome {
 }
 
 impl Outcome {
-    /// Describes this outcome for a failure report.
-    fn in_words(self, is_late: bool) -> &'static str {
+    /// Describes this outcome for a failure report: what the storage did with the write, and what it output.
+    fn in_words(self, is_late: bool) -> (&'static str, &'static str) {
         match self {
-            Outcome::Taken | Outcome::Refused | Outcome::Crashed if is_late => "not answered in time",
-            Outcome::Taken => "taken",
-            Outcome::Refused => "refused",
-            Outcome::WrongValue => "answered with another value",
-            Outcome::Unanswered => "not answered",
-            Outcome::Crashed => "taken, as its value after a crash shows",
+            Outcome::Taken | Outcome::Refused | Outcome::Crashed if is_late => {
+                ("did not respond in time to", "no response in that time")
+            }
+            Outcome::Taken => ("accepted", "`Taken`"),
+            Outcome::Refused => ("refused", "`Refused`"),
+            Outcome::WrongValue => ("gave a wrong response to", "a response with another value"),
+            Outcome::Unanswered => ("did not respond to", "no response"),
+            Outcome::Crashed => ("accepted", "no response, but it holds that value after a crash"),
         }
     }
 }
@@ -138,17 +140,20 @@ impl Input<'_> {
             (true, false) => SAME_HOLDER,
             (false, _) => OLDER_TOKEN,
         };
-        let last =
-            fence.map_or("nothing".to_owned(), |it| format!("a write of {} with {}", it.write.holder, it.write.token));
-        let actual = self.outcome().in_words(self.is_late());
+        let last = fence.map_or("it had accepted no write before".to_owned(), |it| {
+            format!("the last write that it had accepted was from {} with {}", it.write.holder, it.write.token)
+        });
+        let (action, actual) = self.outcome().in_words(self.is_late());
+        let Write { holder, token, value } = write;
         let node = asked.node;
         let at_ms = asked.at_ms();
+        let verdict = if is_behind { "Refused" } else { "Taken" };
         let violation = Violation::of(
             title,
             format!(
-                "the storage ({node}) {write} at {at_ms} ms: {actual}; the last write that it had taken was {last}"
+                "the storage ({node}) {action} the write at {at_ms} ms (value {value} from {holder}, with {token})"
             ),
-            format!("{} within {STORAGE_MS} ms", if is_behind { "refused" } else { "taken" }),
+            format!("`{verdict}` within {STORAGE_MS} ms: {last}"),
             actual,
         );
         fence.map(|fence| fence.event).into_iter().chain([asked.event]).fold(violation, Violation::because)
@@ -254,10 +259,11 @@ fn wrong_value_violation(
     value: Option<u64>,
     is_after_crash: bool,
 ) -> Violation {
-    let [taken, value] = [taken, value].map(|value| value.map_or("nothing".to_owned(), |value| value.to_string()));
+    let [taken, value] =
+        [taken, value].map(|value| value.map_or("no value".to_owned(), |value| format!("value {value}")));
     let (title, when) = if is_after_crash { (VALUE_IS_DURABLE, "after a crash") } else { (VALUE_IS_SHOWN, "now") };
-    let happened = format!("the storage had taken {taken}, and {when} its value is {value}");
-    let violation = Violation::of(title, happened, format!("its value is {taken}"), value);
+    let happened = format!("the storage had accepted {taken}, but {when} it holds {value}");
+    let violation = Violation::of(title, happened, taken, value);
     answered.into_iter().fold(violation, Violation::because)
 }
 

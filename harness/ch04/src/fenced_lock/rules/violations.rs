@@ -8,7 +8,7 @@ use super::super::world::holders::last_lease;
 use super::super::world::nodes::History;
 
 /// The title of a sentence of the contract that has no check of its own.
-pub const WRITE_IS_ANSWERED: &str = "A client answers each write in time";
+pub const WRITE_IS_ANSWERED: &str = "A client responds to each write in time";
 
 /// Adds when a client last moved the end of its lease, up to this time.
 pub fn with_last_lease(violation: Violation, history: &History, client: NodeId, at_us: u64) -> Violation {

@@ -11,7 +11,7 @@ use super::super::{HOLDER_WRITES, NO_LATE_WRITE, WRITES_IN_ORDER};
 use super::violations::{WRITE_IS_ANSWERED, end_at_deadline};
 
 /// The title of a sentence of the contract that has no check of its own.
-const TRULY_WRITTEN: &str = "A client answers `Written` only if the storage has taken the value";
+const TRULY_WRITTEN: &str = "A client outputs `Written` only if the storage has accepted the value";
 
 /// Nothing is written for a client that is not the holder when it is asked.
 pub fn only_holders_write(history: &History) -> Verdict {
@@ -25,12 +25,12 @@ pub fn late_write_violation(ClientWrite { client, value, event, .. }: &ClientWri
     Violation::of(
         NO_LATE_WRITE,
         format!(
-            "{client} was asked to write {value} when it was not the holder by its own clock, and the storage ({}) \
-             took it",
+            "{client} was asked to write value {value} when it was not the holder by its own clock, but the storage \
+             ({}) accepted the write",
             storage()
         ),
-        "`Failed`, and nothing sent",
-        format!("the value of the storage is {value}"),
+        "the client outputs `Failed`, and never sends the write",
+        format!("the storage holds value {value}"),
     )
     .because(*event)
 }
@@ -43,10 +43,16 @@ pub fn truly_written(history: &History) -> Verdict {
         // A storage that crashes in the handler in which it answers shows the value only after its restart.
         let is_in_time = |shown_us| shown_us <= answered_us || crashes_during(history, storage(), at_us..=answered_us);
         if is_written && !taken.iter().any(|(observed, taken)| taken.value == value && is_in_time(observed.at_us)) {
-            let happened =
-                format!("the storage ({}) has not taken {value}, but {client} answers that it is written", storage());
-            let violation =
-                Violation::of(TRULY_WRITTEN, happened, "`Written` when the storage has taken the value", "it has not");
+            let happened = format!(
+                "the storage ({}) has not accepted value {value}, but {client} reports it as written",
+                storage()
+            );
+            let violation = Violation::of(
+                TRULY_WRITTEN,
+                happened,
+                "`Written` only after the storage has accepted the value",
+                format!("`Written({value})`"),
+            );
             return Err(end_at_deadline(
                 violation.because(event),
                 answered_us,
@@ -93,19 +99,22 @@ fn unsuccessful_write_violation(history: &History, write: &ClientWrite, due_ms: 
     let at_ms = at_us / 1_000;
     let is_late = answered_us / 1_000 > due_ms;
     let (expected, missing) = match is_fault_free {
-        true => (format!("`Written` within {WRITE_MS} ms, by {due_ms} ms, since nothing fails"), "written"),
+        true => (format!("`Written` within {WRITE_MS} ms, by {due_ms} ms, because nothing failed"), "written"),
         false => {
             (format!("`Written` or `Failed` by {due_ms} ms, after {} ms without a fault", 2 * WRITE_MS), "answered")
         }
     };
-    let happened =
-        format!("{client}, the holder ({token}), was asked to write {value} at {at_ms} ms, and it was not {missing}");
+    let outcome = if is_late { "did not respond in time" } else { "reported that the write failed" };
+    let happened = format!(
+        "{client} was asked to write value {value} at {at_ms} ms while holding the lock ({token}), but {outcome}"
+    );
     let by_us = if is_late { due_ms * 1_000 } else { answered_us };
     let shown =
         taken_writes(history).into_iter().find(|(observed, write)| write.value == value && observed.at_us <= by_us);
-    let stored = shown
-        .map_or("has not shown the value".to_owned(), |(observed, _)| format!("took it at {} ms", observed.at_ms()));
-    let said = if is_late { "no answer by" } else { "`Failed` at" };
+    let stored = shown.map_or("had not been seen to hold the value".to_owned(), |(observed, _)| {
+        format!("accepted the value at {} ms", observed.at_ms())
+    });
+    let said = if is_late { "no response by" } else { "`Failed` at" };
     let actual = format!("{said} {} ms; the storage {stored}", by_us / 1_000);
     let title = if is_fault_free { HOLDER_WRITES } else { WRITE_IS_ANSWERED };
     let violation = Violation::of(title, happened, expected, actual).because(event);
@@ -130,13 +139,17 @@ pub fn in_order(history: &History) -> Verdict {
 
 /// The violation when the storage has taken a write of an earlier acquisition after a write of a later one.
 pub fn out_of_order_violation(late: &ClientWrite, newer: &ClientWrite) -> Violation {
-    let write = format!("{} ({})", late.value, late.token);
-    let before = format!("{} ({})", newer.value, newer.token);
+    let write = format!("value {} ({})", late.value, late.token);
+    let before = format!("value {} ({})", newer.value, newer.token);
     Violation::of(
         WRITES_IN_ORDER,
-        format!("the storage ({}) took {write}, which {} was asked to write, after {before}", storage(), late.client),
-        format!("no more writes from an acquisition before {}", newer.token),
-        format!("{write} after {before}"),
+        format!(
+            "the storage ({}) accepted {}'s write of {write} after it had accepted {before}",
+            storage(),
+            late.client
+        ),
+        format!("once it has accepted a write with {}, it refuses writes from earlier acquisitions", newer.token),
+        format!("it accepted a write that was requested under {}", late.token),
     )
     .because(late.event)
 }

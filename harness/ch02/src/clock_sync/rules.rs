@@ -24,8 +24,8 @@ pub const COMMITTED: &str = "a transaction is committed";
 pub const IN_ORDER: &str = "a transaction is requested at one client after another client has committed one";
 
 // The titles of the sentences of the contract that have no check of their own.
-const ONLY_WHEN_ASKED: &str = "A client tells the time only once for each request";
-const ONE_ANSWER: &str = "A client answers only a transaction that waits for its answer";
+const ONLY_WHEN_ASKED: &str = "A client reports the time only once for each request";
+const ONE_ANSWER: &str = "A client responds only to a transaction that is still open";
 
 /// Each request for the time gets one answer, at its own instant, unless the client crashes at that instant.
 pub fn answered_at_once(history: &History, evidence: &mut Evidence) -> Verdict {
@@ -39,18 +39,24 @@ pub fn answered_at_once(history: &History, evidence: &mut Evidence) -> Verdict {
             Fact::Crashed => requests.clear(),
             Fact::Told(Answer::Time(_)) if requests.pop().is_none() => {
                 let happened =
-                    format!("{} told the time at {} ms without being asked", observed.node, observed.at_ms());
-                return Err(Violation::of(ONLY_WHEN_ASKED, happened, "one answer for each request", "one more")
-                    .at(observed.event));
+                    format!("{} reported the time at {} ms without being asked", observed.node, observed.at_ms());
+                return Err(Violation::of(
+                    ONLY_WHEN_ASKED,
+                    happened,
+                    "one response to each request",
+                    "an extra response",
+                )
+                .at(observed.event));
             }
             Fact::Told(Answer::Time(_)) => evidence.count_many(ANSWERED, 1),
             _ => {}
         }
     }
     let Some(asked) = waiting.values().flatten().min_by_key(|asked| asked.at_us) else { return Ok(()) };
-    let happened = format!("{} was asked for the time at {} ms, and did not answer", asked.node, asked.at_ms());
+    let happened =
+        format!("{} was asked for the time at {} ms, but did not respond at once", asked.node, asked.at_ms());
     let violation =
-        Violation::of(AT_ONCE, happened, "an answer in the same handler, even if it is `Time(None)`", "none");
+        Violation::of(AT_ONCE, happened, "a response in the same handler, even if it is `Time(None)`", "none");
     Err(violation.because(asked.event).with_remark_at_us(asked.at_us, lane(asked), "has not answered"))
 }
 
@@ -60,14 +66,15 @@ pub fn contains_the_true_time(history: &History, evidence: &mut Evidence) -> Ver
     for (output, interval) in intervals(history) {
         let true_ms = true_time_ms(output);
         let actual = if true_ms < interval.earliest_ms {
-            format!("it begins {} ms after the true time", interval.earliest_ms - true_ms)
+            format!("an interval that begins {} ms after the true time", interval.earliest_ms - true_ms)
         } else if true_ms > interval.latest_ms {
-            format!("it ends {} ms before the true time", true_ms - interval.latest_ms)
+            format!("an interval that ends {} ms before the true time", true_ms - interval.latest_ms)
         } else {
             continue;
         };
         let source = last_message_from_the_server(history, output);
-        let happened = format!("{} said that the time was {interval}, but it was {true_ms}{source}", output.node);
+        let happened =
+            format!("{} reported the interval {interval}, but the true time was {true_ms}{source}", output.node);
         let violation = Violation::of(CONTAINS, happened, format!("an interval that contains {true_ms}"), actual);
         return Err(violation.at(output.event));
     }
@@ -122,9 +129,9 @@ pub fn widens_slowly(history: &History, evidence: &mut Evidence) -> Verdict {
             let since_ms = output.at_ms() - narrow.at_ms();
             let violation = Violation::of(
                 WIDENS,
-                format!("{since_ms} ms after a narrow answer, {} {answer}", output.node),
+                format!("{since_ms} ms after reporting a narrow interval, {} {answer}", output.node),
                 format!(
-                    "a width of at most {allowed_ms} ms: {ALLOWED_WIDTH_MS}, plus {WIDENING_PERCENT} % of {since_ms}"
+                    "a width of at most {allowed_ms} ms: {ALLOWED_WIDTH_MS} ms + {WIDENING_PERCENT}% of {since_ms} ms"
                 ),
                 width_in_words(*interval),
             );
@@ -144,8 +151,8 @@ pub fn never_backwards(history: &History, evidence: &mut Evidence) -> Verdict {
         {
             let violation = Violation::of(
                 FORWARDS,
-                format!("the earliest time of {} went back from {before_ms} to {earliest_ms}", output.node),
-                format!("at least {before_ms}, as it had said at {} ms", before.at_ms()),
+                format!("{}'s `earliest_ms` went back from {before_ms} to {earliest_ms}", output.node),
+                format!("at least {before_ms}, which it had reported at {} ms", before.at_ms()),
                 format!("{} ms less, at {} ms", before_ms - earliest_ms, output.at_ms()),
             );
             return Err(violation.at(output.event).because(before.event));
@@ -172,11 +179,12 @@ pub fn timestamps_are_in_order(history: &History, evidence: &mut Evidence) -> Ve
             let violation = Violation::of(
                 ORDER,
                 format!(
-                    "t{before_id} was committed at {} ms, before t{id} was requested at {} ms, but t{id} has no greater timestamp",
-                    before.at_ms(),
-                    asked.at_ms()
+                    "t{id} was requested at {} ms, after t{before_id} had committed at {} ms, but its timestamp is not \
+                     greater",
+                    asked.at_ms(),
+                    before.at_ms()
                 ),
-                format!("a timestamp above {before_ms}, which is that of t{before_id}"),
+                format!("a timestamp greater than t{before_id}'s, which is {before_ms}"),
                 format!("{timestamp_ms}"),
             );
             return Err(violation.at(output.event).because(before.event).because(asked.event));
@@ -192,8 +200,9 @@ pub fn commits_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     for (output, answer) in history.answers() {
         let (Answer::Committed { id, .. } | Answer::Refused { id }) = *answer else { continue };
         if open.remove(&id).is_none_or(|asked| asked.node != output.node || asked.event > output.event) {
-            let happened = format!("{} {answer}, which is not waiting for an answer there", output.node);
-            let violation = Violation::of(ONE_ANSWER, happened, "at most one answer for each request", "one more");
+            let happened = format!("{} {answer}, but that transaction is not open there", output.node);
+            let violation =
+                Violation::of(ONE_ANSWER, happened, "at most one response to each request", "an extra response");
             let first = history.answers().find(|(first, it)| first.event < output.event && is_answer_to(id, it));
             return Err(first
                 .into_iter()
@@ -212,7 +221,7 @@ pub fn commits_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         let end = history.end_of(index, |answer| is_answer_to(id, answer)).filter(|end| end.at_ms() <= due_ms);
         let actual = match end.map(|end| &end.fact) {
             Some(Fact::Told(Answer::Refused { .. })) => "it was refused",
-            None if due_ms < history.run.end_ms => "it had no answer by then",
+            None if due_ms < history.run.end_ms => "no response by then",
             end => {
                 // The client has committed, or a crash made it forget the transaction, or the run ended too soon.
                 evidence.count_many(COMMITTED, u64::from(matches!(end, Some(Fact::Told(_)))));

@@ -178,6 +178,16 @@ impl Workload for Locking {
         }
     }
 
+    fn reworded(ask: &Ask) -> Option<String> {
+        match *ask {
+            Ask::Once(Request::Greet(number, to)) => Some(format!("is asked to send greeting {number} to {to}")),
+            Ask::Often { times: times @ 2.., gap_ms } => {
+                Some(format!("is asked to enter up to {times} times, each {gap_ms} ms after it last left, starting"))
+            }
+            _ => None,
+        }
+    }
+
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::mutual_exclusion());
 
     /// In stage 2, nodes may rely on the time that a message takes, which a short run does not keep. In every stage,

@@ -56,7 +56,7 @@ impl Monitor<Locking> for Exclusion {
             (Some(phase), _) => drop(self.phases.insert(node, phase)),
             (None, Fact::Asked(Request::Enter | Request::Leave)) => self.is_void = true,
             (None, Fact::Told(Answer::Entered)) => {
-                let why = if self.phase(node) == Phase::Inside { "was inside already" } else { "was not waiting" };
+                let why = if self.phase(node) == Phase::Inside { "was already inside" } else { "was not waiting" };
                 let happened = format!("{node} output `Entered` although it {why}");
                 return Err(Violation::of(
                     ONLY_WHILE_WAITING,
@@ -126,7 +126,7 @@ impl Monitor<Locking> for Progress {
         match (self.0.first(Phase::Waiting), self.0.first(Phase::Inside)) {
             (Some(node), None) if !self.0.is_void => Err(Violation::of(
                 FREE_LOCK,
-                format!("{node} still waits, although no node is inside and the run is stable"),
+                format!("{node} is still waiting, although no node is inside and the run is stable"),
                 format!("some node enters within {RIVALS_MS} ms"),
                 "no node enters",
             )),
@@ -184,7 +184,7 @@ pub fn no_greeting_is_invented(history: &History) -> Verdict {
                 return Err(Violation::of(
                     NOT_INVENTED,
                     format!(
-                        "{node} output greeting {number} at {at_ms} ms, which no node had been asked to send to it"
+                        "{node} output greeting {number} at {at_ms} ms, but no node had been asked to send it there"
                     ),
                     "only greetings that were sent to this node",
                     format!("greeting {number}"),
@@ -248,14 +248,13 @@ fn overtaken(
     Violation::of(
         HEARD_FIRST,
         format!(
-            "{node} entered before {other}, although a greeting at {} ms had told it of {other}'s request of {} ms, \
-             and it was asked only at {} ms",
+            "{node} entered before {other}, although it learned of {other}'s request from a greeting at {} ms, before \
+             its own request at {} ms",
             greeting.at_ms(),
-            first.at_ms(),
             asked.at_ms()
         ),
-        format!("{other} enters before {node}"),
-        format!("{node} entered at {} ms, while {other} still waited", entry.at_ms()),
+        format!("{other}, which was asked to enter at {} ms, enters before {node}", first.at_ms()),
+        format!("{node} entered at {} ms, while {other} was still waiting", entry.at_ms()),
     )
     .at(entry.event)
     .because(first.event)

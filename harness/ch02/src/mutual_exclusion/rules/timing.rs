@@ -72,7 +72,7 @@ pub fn a_free_lock_is_taken(history: &History) -> Verdict {
         }
         let since: &TimedFact<Locking> = free_since.get_or_insert(began);
         let waiting: Vec<NodeId> = history.nodes().filter(|node| phases[node.index()] == Phase::Waiting).collect();
-        let (within_ms, wait) = if waiting.len() == 1 { (ALONE_MS, "waits") } else { (RIVALS_MS, "wait") };
+        let (within_ms, verb) = if waiting.len() == 1 { (ALONE_MS, "was") } else { (RIVALS_MS, "were") };
         let due_us = since.at_us.max(stable_us) + 1_000 * within_ms;
         if until_us <= due_us {
             return Ok(());
@@ -87,9 +87,9 @@ pub fn a_free_lock_is_taken(history: &History) -> Verdict {
         let asked = asked.last().map_or(since, |(_, asked, _)| asked);
         Err(Violation::of(
             FREE_LOCK,
-            format!("no node was inside from {since_ms} ms to {due_ms} ms, and {names} still {wait}"),
+            format!("no node was inside from {since_ms} ms to {due_ms} ms, and {names} {verb} still waiting"),
             format!("some node enters within {within_ms} ms{}", once_stable(history, since.at_us)),
-            next.map_or("no node enters any more".to_owned(), |(observed, _)| {
+            next.map_or("no node enters for the rest of the run".to_owned(), |(observed, _)| {
                 format!("{} enters at {} ms", observed.node, ms_of_us(observed.at_us))
             }),
         )
@@ -118,9 +118,9 @@ pub fn first_come_first_served(history: &History, evidence: &mut Evidence) -> Ve
                 let early_ms = first.asked.at_ms();
                 return Err(Violation::of(
                     FIRST_COME,
-                    format!("{node} was asked at {late_ms} ms, and entered before {other}, asked at {early_ms} ms"),
+                    format!("{node} (asked at {late_ms} ms) entered before {other} (asked at {early_ms} ms)"),
                     format!("{other} enters first, because it was asked more than {MESSAGE_MS} ms earlier"),
-                    format!("{node} entered at {} ms, while {other} still waited", entry.at_ms()),
+                    format!("{node} entered at {} ms, while {other} was still waiting", entry.at_ms()),
                 )
                 .at(entry.event)
                 .because(first.asked.event)
@@ -148,11 +148,11 @@ pub fn greetings_arrive(history: &History) -> Verdict {
             let from = asked.node;
             let at_ms = asked.at_ms();
             let due_ms = due_us / 1_000;
-            let request = format!("{from} was asked at {at_ms} ms to greet it");
+            let request = format!("{from} was asked to send it at {at_ms} ms");
             return Err(Violation::of(
                 GREETINGS,
-                format!("{to} had not output the greeting by {due_ms} ms, although {request}"),
-                format!("greeting {number} within {MESSAGE_MS} ms{}", once_stable(history, asked.at_us)),
+                format!("{to} had not output greeting {number} by {due_ms} ms, although {request}"),
+                format!("it is output within {MESSAGE_MS} ms{}", once_stable(history, asked.at_us)),
                 arrival.map_or("it is never output".to_owned(), |at_us| {
                     format!("it is output at {} ms", ms_of_us(*at_us))
                 }),
@@ -187,14 +187,20 @@ pub fn messages_are_few(history: &History) -> Verdict {
             let at_ms = sends.at_us / 1_000;
             let enters = plural(enters, "request");
             let greets = plural(greets, "greeting");
-            return Err(Violation::of(
+            let violation = Violation::of(
                 FEW_MESSAGES,
-                format!("by {at_ms} ms the nodes had sent {sent}, for {enters} to enter and {greets}"),
+                format!("by {at_ms} ms the nodes had sent {sent} for {enters} to enter and {greets}"),
                 format!("at most {max_messages}: {each} for each request to enter, and 1 for each greeting"),
                 sent,
-            )
-            .by_fine_print("Counting messages")
-            .with_remark_at_us(sends.at_us, Lane::from(sends.from), "has sent a message too many"));
+            );
+            // The fine print matters only if later requests might have made up for these messages.
+            let violation =
+                if requests.peek().is_some() { violation.by_fine_print("Counting messages") } else { violation };
+            return Err(violation.with_remark_at_us(
+                sends.at_us,
+                Lane::from(sends.from),
+                "has sent a message too many",
+            ));
         }
     }
     Ok(())

@@ -126,7 +126,7 @@ impl Books {
             (Some(Payment { transfer, .. }), Side::Sender) if transfer.from != node => "it is not the sender",
             (Some(Payment { transfer, .. }), Side::Receiver) if transfer.to != node => "it is not the receiver",
             (Some(Payment { sent: Some(_), .. }), Side::Sender)
-            | (Some(Payment { received: Some(_), .. }), Side::Receiver) => "it has done so before",
+            | (Some(Payment { received: Some(_), .. }), Side::Receiver) => "it had already done so",
             (Some(Payment { transfer, sent, received }), _) => {
                 *if is_sent { sent } else { received } = Some(state.position);
                 state.balance += if is_sent { -transfer.amount } else { transfer.amount };
@@ -135,17 +135,18 @@ impl Books {
             }
         };
         let output = format!("{}({id})", if is_sent { "Sent" } else { "Received" });
-        let expected = "for each transfer, one Sent from its sender and one Received from its receiver";
+        let expected = "for each transfer, one `Sent` from its sender and one `Received` from its receiver";
         self.violate(Clause::Transfers, OUTPUT_ONCE, format!("{node} output {output}, but {flaw}"), expected, &output)
     }
 
     fn record(&mut self, node: NodeId, snapshot: SnapshotId) -> Verdict {
         let Some(parts) = self.snapshots.get_mut(&snapshot) else {
-            let happened = format!("{node} recorded for snapshot {snapshot}, which no node had been asked for");
+            let happened =
+                format!("{node} recorded its state for snapshot {snapshot}, which no node had been asked for");
             return self.violate(Clause::Once, ONLY_ON_REQUEST, happened, "a request first", "no request");
         };
         if parts[node.index()].is_some() {
-            let happened = format!("{node} recorded for snapshot {snapshot} a second time");
+            let happened = format!("{node} recorded its state for snapshot {snapshot} a second time");
             return self.violate(Clause::Once, TAKEN_ONCE, happened, "one cut for each node and snapshot", "two cuts");
         }
         parts[node.index()] = Some(LocalSnapshot { cut: self.states[node.index()], reported: None });
@@ -165,11 +166,11 @@ impl Books {
             Clause::Consistent,
             CONSISTENT,
             format!(
-                "in snapshot {snapshot}, {transfer} is received but not sent: {from} sent it after its cut, \
-                 and {node} received it before its own"
+                "snapshot {snapshot} is inconsistent: {from} sent {transfer} after its cut, but {node} received it \
+                 before its own cut"
             ),
             "a transfer that is sent after the sender's cut is received after the receiver's cut",
-            &format!("the amount of {} belongs to both {from} and {node}", transfer.amount),
+            &format!("the amount of {} is counted twice, at {from} and at {node}", transfer.amount),
         )
     }
 
@@ -187,10 +188,10 @@ impl Books {
         let Report { snapshot, balance, .. } = *report;
         let part = self.snapshots.get_mut(&snapshot).and_then(|parts| parts[node.index()].as_mut());
         let Some(LocalSnapshot { cut, reported: reported @ None }) = part else {
-            let flaw = if part.is_some() { "a second time" } else { "without having recorded for it" };
-            let expected = "one Recorded for a snapshot that was asked for, and then one Reported";
+            let flaw = if part.is_some() { "a second time" } else { "without having recorded its state" };
+            let expected = "for each requested snapshot, one `Recorded` and then one `Reported`";
             let happened = format!("{node} reported snapshot {snapshot} {flaw}");
-            return self.violate(Clause::Once, REPORTED_ONCE, happened, expected, flaw);
+            return self.violate(Clause::Once, REPORTED_ONCE, happened, expected, "an unexpected `Reported`");
         };
         let true_balance = cut.balance;
         reported.insert(report.in_transit.clone()).sort_unstable();
@@ -212,19 +213,24 @@ impl Books {
         let Some((transfer, flaw)) = self.flaw_of_report(node, snapshot) else { return Ok(()) };
         let Transfer { from, amount, .. } = transfer;
         let listed =
-            |why: &str| (format!("lists {transfer} as in transit, but {why}"), "a transfer too many".to_owned());
+            |why: &str| (format!("lists {transfer} as in transit, but {why}"), "one transfer too many".to_owned());
         let (what, actual) = match flaw {
             ReportFlaw::NeverRequested => listed("no node was asked for such a transfer"),
             ReportFlaw::OtherReceiver => listed(&format!("that transfer does not go to {node}")),
             ReportFlaw::Repeated => listed("it does so more than once"),
             ReportFlaw::AlreadyReceived => listed(&format!("{node} had received it before its cut")),
-            ReportFlaw::NotYetSent => listed(&format!("{from} had not sent it at its cut")),
+            ReportFlaw::NotYetSent => listed(&format!("{from} had not sent it before its cut")),
             ReportFlaw::LeftOut => {
-                let why = format!("{from} sent it before its cut, and {node} had not received it at its own");
-                (format!("leaves out {transfer}: {why}"), format!("the amount of {amount} is nowhere"))
+                let why = format!("sent before {from}'s cut, and not received before {node}'s");
+                (
+                    format!("leaves out {transfer}, which was {why}"),
+                    format!("the amount of {amount} is missing from the snapshot"),
+                )
             }
         };
-        let expected = format!("each transfer to {node} that is sent before the cut and received after it, once");
+        let expected = format!(
+            "the report lists each transfer to {node} that was sent before the cut and received after it, exactly once"
+        );
         let happened = format!("{node}'s report of snapshot {snapshot} {what}");
         self.violate(Clause::InTransit, IN_TRANSIT, happened, &expected, &actual)
     }
@@ -274,7 +280,7 @@ impl Books {
     }
 
     fn transfer_is_delayed(&self, happened: String, expected: &str) -> Verdict {
-        self.violate(Clause::Transfers, NOT_HELD_UP, happened, &format!("{expected}, also during a snapshot"), "none")
+        self.violate(Clause::Transfers, NOT_HELD_UP, happened, &format!("{expected}, even during a snapshot"), "none")
     }
 }
 
@@ -294,18 +300,18 @@ impl Monitor<Banking> for Books {
             Fact::Told(Observed::Answer(Answer::Recorded(snapshot))) => self.record(node, *snapshot),
             Fact::Told(Observed::Answer(Answer::Reported(report))) => self.report(node, report),
             Fact::Told(Observed::NoMessage(id)) => self.transfer_is_delayed(
-                format!("{node} handled the request for transfer {id}, and sent no message to the receiver"),
-                "a message in the handler of the request",
+                format!("{node} handled the request for transfer {id}, but sent no message to the receiver"),
+                "a message before the request's handler ends",
             ),
             Fact::Told(Observed::NotSent(id)) => self.transfer_is_delayed(
-                format!("{node} handled the request for transfer {id}, and did not output Sent({id})"),
-                "Sent in the handler of the request",
+                format!("{node} handled the request for transfer {id}, but did not output `Sent({id})`"),
+                "`Sent` before the request's handler ends",
             ),
             // The contract asks for `Received` by the end of this handler, so an earlier handler may have output it.
             Fact::Told(Observed::Handled(id)) if self.payments.get(id).is_some_and(|paid| paid.received.is_none()) => {
                 self.transfer_is_delayed(
-                    format!("{node} handled the message of transfer {id}, and did not output Received({id})"),
-                    "Received by the end of the handler of the message",
+                    format!("{node} handled the message of transfer {id}, but did not output `Received({id})`"),
+                    "`Received` before the message's handler ends",
                 )
             }
             _ => Ok(()),

@@ -108,9 +108,11 @@ pub fn reports_come_in_time(history: &History, evidence: &mut Evidence) -> Verdi
                 let is_cut =
                     |output: &Observed| matches!(output, Observed::Answer(Answer::Recorded(id)) if *id == snapshot);
                 match history.answers().find(|(observed, output)| observed.node == node && is_cut(output)) {
-                    Some((cut, _)) => violation(format!("no report, although {node} recorded at {} ms", cut.at_ms()))
-                        .because(cut.event),
-                    None => violation(format!("no report, and {node} never recorded for it")),
+                    Some((cut, _)) => {
+                        violation(format!("no report, although {node} recorded its state at {} ms", cut.at_ms()))
+                            .because(cut.event)
+                    }
+                    None => violation(format!("no report, and {node} never recorded its state")),
                 }
                 .with_remark_at_us(due_ms * 1_000, Lane::from(node), words)
             }
@@ -147,8 +149,10 @@ pub fn messages_are_few(history: &History, evidence: &mut Evidence) -> Verdict {
                 format!("by {at_ms} ms, {nodes} nodes had sent {sent} for {work}"),
                 format!("at most {max_messages}: one for each transfer, and {links} for each snapshot"),
                 sent,
-            )
-            .by_fine_print("Counting messages");
+            );
+            // The fine print matters only if later requests might have made up for these messages.
+            let violation =
+                if requests.peek().is_some() { violation.by_fine_print("Counting messages") } else { violation };
             return Err(violation.with_remark_at_us(
                 sends.at_us,
                 Lane::from(sends.from),

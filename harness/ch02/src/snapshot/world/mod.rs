@@ -43,6 +43,11 @@ impl Workload for Banking {
         vec![id]
     }
 
+    fn reworded(request: &Request) -> Option<String> {
+        let Request::Pay(Transfer { id, to, amount, .. }) = request else { return None };
+        Some(format!("is asked to pay {amount} to {to} (transfer {id})"))
+    }
+
     fn configs(schedule: &Schedule<Banking>) -> Vec<Account> {
         accounts(&schedule.setup)
     }

@@ -100,7 +100,7 @@ impl<'a> Timeline<'a> {
         if delivery.is_some_and(|delivery| delivery.at_us <= due_us) || due_us > self.history.run.end_ms * 1_000 {
             return Ok(());
         }
-        let message = self.log.name(record.id);
+        let message = self.log.noun(record.id);
         let (although, expected) = describe();
         let happened = format!("{node} had not delivered {message} by {}, although {although}", format_time(due_us));
         let late = delivery.map(|late| format!("a delivery at {}", format_time(late.at_us)));
@@ -109,7 +109,7 @@ impl<'a> Timeline<'a> {
         let violation = Violation::of(title, happened, expected, actual);
         let lane = Lane::from(node);
         Err(violation
-            .with_remark_at_us(due_us, lane, format!("has not delivered {message}"))
+            .with_remark_at_us(due_us, lane, format!("has not delivered {}", self.log.name(record.id)))
             .because(record.request.event))
     }
 
@@ -120,7 +120,7 @@ impl<'a> Timeline<'a> {
         let latest: Vec<MessageId> = self.log.latest_causes(record.id).collect();
         let is_cause = |id: MessageId| latest.iter().any(|last| last.origin == id.origin && id.index <= last.index);
         match self.records.iter().find(|other| is_cause(other.id) && !has(other, node)) {
-            Some(cause) => format!("{node} also lacked its cause {}", self.log.name(cause.id)),
+            Some(cause) => format!("{node} was also missing one of its causes, {}", self.log.noun(cause.id)),
             None => {
                 format!("{} had delivered it in time", a_few(self.history.nodes().filter(|node| has(record, *node))))
             }
@@ -132,7 +132,10 @@ impl<'a> Timeline<'a> {
         let mut due = self.records.iter().filter(|record| !self.is_down(record.id.origin, record.request.at_us));
         due.try_for_each(|record| {
             self.in_time(AT_ONCE, record, record.id.origin, record.request.at_us, || {
-                ("the request came at that time".to_owned(), "a delivery in the handler of the request".to_owned())
+                (
+                    "it was asked to broadcast it then".to_owned(),
+                    "a delivery before the request's handler ends".to_owned(),
+                )
             })
         })
     }
@@ -156,7 +159,10 @@ impl<'a> Timeline<'a> {
                     let in_time = self.in_time(NO_OTHER_WAITING, record, node, due_us, || {
                         describe_needless_wait(record, node, ready_us)
                     });
-                    in_time.map_err(|violation| violation.by_fine_print("Excuses"))?;
+                    // Without faults, no node could have an excuse.
+                    let has_faults = self.last_fault_us.is_some();
+                    in_time
+                        .map_err(|violation| if has_faults { violation.by_fine_print("Excuses") } else { violation })?;
                 }
             }
         }
@@ -222,17 +228,18 @@ impl<'a> Timeline<'a> {
         let due_us = start.at_us.max(self.last_fault_us.unwrap_or(0)) + REPAIR_MS * 1_000;
         let limit = ms(REPAIR_MS);
         let describe = || {
-            let since =
-                self.last_fault_us.map_or(String::new(), |last_us| format!(" later than {}", format_time(last_us)));
-            let or_later = if self.last_fault_us.is_some() { " or of the last fault" } else { "" };
-            let expected = format!("a delivery at every survivor within {limit} of {name}{or_later}");
-            (format!("{} at {} and there was no fault{since}", describe_start(), format_time(start.at_us)), expected)
+            let since = match self.last_fault_us.filter(|last_us| *last_us > start.at_us) {
+                Some(last_us) => format!("the last fault, which ended at {}", format_time(last_us)),
+                None => name.to_owned(),
+            };
+            let expected = format!("a delivery at every survivor within {limit} of {since}");
+            (format!("{} at {}", describe_start(), format_time(start.at_us)), expected)
         };
         let mut survivors = self.history.nodes().filter(|node| self.survives(*node));
         let reached = survivors.try_for_each(|node| self.in_time(title, record, node, due_us, describe));
-        reached.map_err(
-            |violation| if self.spans.is_empty() { violation } else { violation.by_fine_print("The end of a fault") },
-        )
+        // The fine print matters only if the deadline counts from a fault of the network.
+        let counts_from_a_fault = !self.spans.is_empty() && self.last_fault_us.is_some_and(|us| us > start.at_us);
+        reached.map_err(|it| if counts_from_a_fault { it.by_fine_print("The end of a fault") } else { it })
     }
 
     /// At no moment have the nodes sent more packets than the budget allows.
@@ -259,8 +266,11 @@ impl<'a> Timeline<'a> {
             let happened = format!("by {at}, {nodes} nodes had sent {sent} for {requests}, in a run {run}");
             let expected = format!("at most {max_packets} packets: {} × {requests}{more}", budget(nodes, 1, 0));
             let recent = self.history.sends[..=index].iter().filter(|it| sends.at_us - it.at_us < 1_000_000);
-            let actual = format!("{sent}; in the last second: {}", recent.map(|it| it.count).sum::<u64>());
-            let violation = Violation::of(BUDGET, happened, expected, actual).by_fine_print("Counting packets");
+            let actual = format!("{sent}, {} of them in the last second", recent.map(|it| it.count).sum::<u64>());
+            let violation = Violation::of(BUDGET, happened, expected, actual);
+            // The fine print says that lost packets count.
+            let has_losses = loses_messages(&self.history.faults);
+            let violation = if has_losses { violation.by_fine_print("Counting packets") } else { violation };
             return Err(violation.with_remark_at_us(sends.at_us, Lane::from(sends.from), "has gone beyond the budget"));
         }
         Ok(())
@@ -272,12 +282,12 @@ fn describe_needless_wait(record: &MessageRecord, node: NodeId, ready_us: u64) -
     let origin = record.id.origin;
     let ready = format_time(ready_us);
     let since = if ready_us == record.request.at_us {
-        format!("{node} lacked none of its causes when it was requested at {ready}")
+        format!("{node} already had all its causes when it was requested at {ready}")
     } else {
         format!("{node} had delivered all its causes by {ready}")
     };
-    let why = format!("packets between {origin} and {node} had no fault");
-    (since, format!("a delivery within {WAIT_MS} ms of that moment, since {why}"))
+    let why = format!("no fault affected the packets between {origin} and {node}");
+    (since, format!("a delivery within {WAIT_MS} ms of that moment, because {why}"))
 }
 
 /// A moment in words, with its unit.

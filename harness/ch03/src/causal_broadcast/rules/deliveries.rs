@@ -48,8 +48,12 @@ impl Deliveries {
         let requested = times(requests);
         let delivered = times(requests + 1);
         let happened = match requests {
-            0 => format!("{node} delivered {value} from {origin}, but {origin} had not been asked to broadcast it"),
-            _ => format!("{node} delivered {value} from {origin} {delivered}, but it was requested only {requested}"),
+            0 => format!(
+                "{node} delivered message {value} from {origin}, but {origin} had not been asked to broadcast it"
+            ),
+            _ => format!(
+                "{node} delivered {origin}'s message {value} {delivered}, but it was broadcast only {requested}"
+            ),
         };
         let title = if requests == 0 { ONLY_REQUESTED } else { ONCE };
         Violation::of(
@@ -66,13 +70,17 @@ impl Deliveries {
         let mut causes = self.log.latest_causes(id).filter(is_relevant);
         let Some(cause) = causes.find_map(|cause| self.log.lacks(node, cause)) else { return Ok(()) };
         let origin = id.origin;
-        let message = self.log.name(id);
-        let missing = self.log.name(cause);
-        let why = if cause.origin == origin { "had been asked to broadcast" } else { "had delivered" };
-        let happened = format!("{node} delivered {message} while it lacked {missing}, which {origin} {why} first");
-        let expected = format!("{missing} first, and then {message}");
+        let message = self.log.noun(id);
+        let missing = self.log.noun(cause);
+        let why = if cause.origin == origin {
+            "was asked to broadcast it earlier"
+        } else {
+            "had delivered it before broadcasting its own message"
+        };
+        let happened = format!("{node} delivered {message} without first delivering {missing}");
+        let expected = format!("{missing} first, because {origin} {why}");
         let title = if cause.origin == origin && self.part != Part::Causes { ORIGIN_ORDER } else { CAUSES_FIRST };
-        Err(Violation::of(title, happened, expected, format!("{message} without {missing}")))
+        Err(Violation::of(title, happened, expected, format!("{message} first")))
     }
 }
 
@@ -136,8 +144,8 @@ impl Monitor<Broadcasting> for AtOnce {
             (Some(Delivered { origin, value }), _) => {
                 return Err(Violation::of(
                     AT_ONCE,
-                    format!("{origin} was asked to broadcast {value}, and did not deliver it in that handler"),
-                    "a delivery in the handler of the request",
+                    format!("{origin} was asked to broadcast message {value}, but did not deliver it at once"),
+                    "a delivery before the request's handler ends",
                     "the handler ended without it",
                 ));
             }

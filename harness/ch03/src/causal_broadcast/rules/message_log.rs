@@ -136,4 +136,13 @@ impl MessageLog {
             before => format!("the {} {value} from {origin}", ordinal(before as u64 + 1)),
         }
     }
+
+    /// A message as a noun in a sentence: "n1's message 7". Like [`name`](Self::name), it tells equal values apart.
+    pub fn noun(&self, MessageId { origin, index }: MessageId) -> String {
+        let value = self.of(origin)[index].value;
+        match self.of(origin)[..index].iter().filter(|message| message.value == value).count() {
+            0 => format!("{origin}'s message {value}"),
+            before => format!("{origin}'s {} message with value {value}", ordinal(before as u64 + 1)),
+        }
+    }
 }

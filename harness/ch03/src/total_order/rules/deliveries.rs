@@ -9,6 +9,7 @@ use check::order::{Before, Orders};
 use explore::{Verdict, Violation};
 use harness::NodeId;
 use harness::processes::{Fact, Monitor, Seen};
+use render::explain::list_in_words;
 
 use crate::total_order::contract::{Delivered, names};
 use crate::total_order::world::Multicasting;
@@ -17,6 +18,11 @@ use crate::total_order::{IN_TIME, NO_CYCLE, ONCE, PAIRS_AGREE, SENDERS_ORDER};
 // The titles of the sentences of the contract that have no check of their own.
 const ONLY_REQUESTED: &str = "A node delivers only multicasts that were asked for";
 const ONLY_ADDRESSEES: &str = "Only its addressees deliver a multicast";
+
+/// A multicast as a noun in a sentence: "n1's multicast 7".
+fn noun(Delivered { sender, value }: &Delivered) -> String {
+    format!("{sender}'s multicast {value}")
+}
 
 /// A node delivers only multicasts that are addressed to it, and none of them twice.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -34,19 +40,21 @@ impl Monitor<Multicasting> for Once {
         match self.addressees.get(delivery) {
             None => Err(Violation::of(
                 ONLY_REQUESTED,
-                format!("{node} delivered {}, but {sender} had not been asked to multicast {value}", delivery.name()),
+                format!(
+                    "{node} delivered value {value} from {sender}, but {sender} had not been asked to multicast it"
+                ),
                 "only multicasts that were asked for, each with its sender and its value",
-                delivery.name(),
+                format!("value {value} from {sender}"),
             )),
             Some(to) if !to.contains(&node) => Err(Violation::of(
                 ONLY_ADDRESSEES,
-                format!("{node} delivered {}, which was addressed only to {}", delivery.name(), names(to)),
+                format!("{node} delivered {}, which was addressed only to {}", noun(delivery), names(to)),
                 "only addressees deliver a multicast",
                 format!("a delivery at {node}"),
             )),
             Some(_) if !self.delivered.insert((node, *delivery)) => Err(Violation::of(
                 ONCE,
-                format!("{node} delivered {} twice", delivery.name()),
+                format!("{node} delivered {} twice", noun(delivery)),
                 "one delivery at each addressee, however often a message arrives",
                 format!("two deliveries at {node}"),
             )),
@@ -91,17 +99,24 @@ impl Monitor<Multicasting> for OneOrder {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
         let Fact::Told(delivery) = fact else { return Ok(()) };
         let Err(cycle) = self.orders.deliver(node, *delivery) else { return Ok(()) };
-        let in_words = |Before { node, earlier, later }: &Before<NodeId, Delivered>| {
-            format!("{node} delivered {} before {}", earlier.name(), later.name())
+        let happened = match &cycle[..] {
+            [one, other] => format!(
+                "{} delivered {} before {}, but {} delivered them in the opposite order",
+                one.node,
+                noun(&one.earlier),
+                noun(&one.later),
+                other.node
+            ),
+            steps => {
+                let nodes: Vec<NodeId> = steps.iter().map(|step| step.node).collect();
+                format!("the orders in which {} delivered multicasts form a cycle", list_in_words(&nodes))
+            }
         };
-        let (last, others) = cycle.split_last().expect("a cycle has at least two nodes");
-        let ring: Vec<String> = cycle.iter().chain(&cycle[..1]).map(|step| step.earlier.name()).collect();
-        Err(Violation::of(
-            self.promise,
-            format!("{}, but {}", others.iter().map(in_words).collect::<Vec<_>>().join(", "), in_words(last)),
-            "one sequence of all multicasts that every node follows",
-            format!("a cycle: {}", ring.join(" → ")),
-        ))
+        let in_words = |Before { node, earlier, later }: &Before<NodeId, Delivered>| {
+            format!("{node}: {}, then {}", earlier.name(), later.name())
+        };
+        let actual = cycle.iter().map(in_words).collect::<Vec<_>>().join("; ");
+        Err(Violation::of(self.promise, happened, "one order of all multicasts that every node follows", actual))
     }
 
     /// Points at both deliveries of each node in the cycle. The very last one is the violation itself.
@@ -158,7 +173,7 @@ impl Monitor<Multicasting> for Everywhere {
         first.map_or(Ok(()), |((node, sender), value)| {
             Err(Violation::of(
                 IN_TIME,
-                format!("{node} had not delivered {value} from {sender} when time was up"),
+                format!("{node} had not delivered {sender}'s multicast {value} when time was up"),
                 "every addressee delivers every multicast in the end",
                 format!("no delivery at {node}"),
             ))
@@ -178,10 +193,11 @@ impl Monitor<Multicasting> for SendersOrder {
         Err(Violation::of(
             SENDERS_ORDER,
             format!(
-                "{sender} was asked for {first} before {value}, but {node} delivered {value} while {first} was missing"
+                "{sender} was asked to multicast value {first} before value {value}, but {node} delivered value \
+                 {value} first"
             ),
-            format!("{node} is an addressee of both, so it delivers {first} and then {value}"),
-            format!("{value} first"),
+            format!("{node} is an addressee of both, so it delivers value {first} and then value {value}"),
+            format!("value {value}, while value {first} was still missing"),
         ))
     }
 

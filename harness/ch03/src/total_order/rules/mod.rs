@@ -82,7 +82,7 @@ pub fn in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     let stable_ms = stable_ms(history);
     let why = match stable_ms {
         0 => "the request, in a run without faults".to_owned(),
-        _ => format!("the request or of {stable_ms} ms, when the system is certainly stable, whichever is later"),
+        _ => format!("the request or of the start of the stable period ({stable_ms} ms), whichever is later"),
     };
     let title = if stable_ms == 0 { IN_TIME } else { NOT_STUCK };
     check_deadlines(history, |_| title, &why, |request| Some(request.at_ms().max(stable_ms)))
@@ -115,8 +115,8 @@ fn check_deadlines(
             let violation = Violation::of(
                 title(request),
                 format!(
-                    "{node} had not delivered {value} by {due_ms} ms, although {sender} was asked to multicast it at \
-                     {request_ms} ms"
+                    "{node} had not delivered value {value} by {due_ms} ms, although {sender} was asked to multicast \
+                     it at {request_ms} ms"
                 ),
                 format!("a delivery within {DELIVERY_MS} ms of {why}"),
                 delivery.map_or(format!("no delivery at {node}; {others} delivered it"), |late| {
@@ -164,7 +164,7 @@ pub fn others_go_on(history: &History, evidence: &mut Evidence) -> Verdict {
     let in_time = check_deadlines(
         history,
         title,
-        "the request: its participants have nothing to do with the paused nodes at this time",
+        "the request, because no recent multicast links its participants to a paused node",
         |request| {
             let processes::Fact::Asked(multicast) = &request.fact else { return None };
             may_wait.iter().all(|node| !takes_part(*node, request, multicast)).then(|| request.at_ms())
@@ -191,19 +191,17 @@ pub fn only_participants(history: &History, evidence: &mut Evidence) -> Verdict 
             Some((request, value, until_ms)) => Violation::of(
                 TALK_ENDS,
                 format!(
-                    "{from} sent a message to {to} at {at_ms} ms, long after their last common multicast, {value} \
-                     from {}",
+                    "{from} sent a message to {to} at {at_ms} ms, long after the last multicast that involved both \
+                     (value {value} from {})",
                     request.node
                 ),
-                format!("no message between them after {until_ms} ms: the multicast allows them {TALK_MS} ms"),
+                format!("no message between them after {until_ms} ms: a multicast allows messages for {TALK_MS} ms"),
                 format!("a message at {at_ms} ms"),
             )
             .because(request.event),
             None => Violation::of(
                 ONLY_PARTICIPANTS,
-                format!(
-                    "{from} sent a message to {to} at {at_ms} ms, but no multicast so far had both as participants"
-                ),
+                format!("{from} sent a message to {to} at {at_ms} ms, but no multicast so far had involved both"),
                 "messages only among the sender and the addressees of a multicast",
                 format!("a message from {from} to {to}"),
             ),

@@ -15,8 +15,8 @@ use super::super::contract::{Generate, Ids};
 use super::super::world::Generating;
 
 // The titles of the sentences of the contract that have no check of their own.
-const EXACT_COUNT: &str = "An answer has exactly as many ids as were asked for";
-const ONLY_ANSWERS: &str = "A node outputs nothing but one answer to each request";
+const EXACT_COUNT: &str = "A response has exactly as many ids as were asked for";
+const ONLY_ANSWERS: &str = "A node outputs nothing but one response to each request";
 
 /// A request that waits for its answer.
 #[derive(Clone, Copy)]
@@ -61,9 +61,9 @@ fn unanswered(request: &OpenRequest) -> Violation {
     let node = request.node;
     let at_ms = request.at_us / 1_000;
     let ids = plural(request.count, "id");
-    let happened = format!("{node} was asked for {ids} at {at_ms} ms, and did not answer at that instant");
+    let happened = format!("{node} was asked for {ids} at {at_ms} ms, but did not respond at once");
     let expected = format!("{ids} at {at_ms} ms");
-    Violation::of(AT_ONCE, happened, expected, "no answer at that instant")
+    Violation::of(AT_ONCE, happened, expected, "no response at that instant")
         .with_remark_at_us(request.at_us, Lane::from(node), format!("has not answered the request for {ids}"))
         .because(request.event)
 }
@@ -71,13 +71,13 @@ fn unanswered(request: &OpenRequest) -> Violation {
 fn wrong_count(request: &OpenRequest, count: u64) -> Violation {
     let expected = plural(request.count, "id");
     let actual = plural(count, "id");
-    let happened = format!("{} answered a request for {expected} with {actual}", request.node);
+    let happened = format!("{} responded to a request for {expected} with {actual}", request.node);
     Violation::of(EXACT_COUNT, happened, expected, actual)
 }
 
 fn unrequested(node: NodeId, count: u64) -> Violation {
     let ids = plural(count, "id");
-    let happened = format!("{node} handed out {ids} when no request was waiting for an answer");
-    let expected = "one answer for each request, and no other output";
-    Violation::of(ONLY_ANSWERS, happened, expected, format!("another output, with {ids}"))
+    let happened = format!("{node} handed out {ids} although it had no open request");
+    let expected = "one response to each request, and no other output";
+    Violation::of(ONLY_ANSWERS, happened, expected, format!("an extra output, with {ids}"))
 }

@@ -27,7 +27,7 @@ impl Monitor<Generating> for Rising {
         let mut last_id = self.last_ids.get(&node).copied();
         for (index, &id) in ids.iter().enumerate() {
             if let Some(previous) = last_id.filter(|previous| id <= *previous) {
-                let position = if index > 0 { format!(", at index {index} of one answer") } else { String::new() };
+                let position = if index > 0 { format!(", at index {index} of one response") } else { String::new() };
                 let happened = format!("{node} handed out id {id} after id {previous}{position}");
                 let expected = format!("an id greater than {previous}");
                 return Err(Violation::of(RISING, happened, expected, format!("id {id}")));

@@ -85,7 +85,7 @@ pub fn few_messages(history: &History, evidence: &mut Evidence) -> Verdict {
                 FEW_MESSAGES,
                 format!("a stable cluster sent {count} messages from {from_ms} to {} ms", window_ms.end),
                 format!("at most {max_messages}: {MAX_MESSAGES_PER_NODE} for each of its {} nodes", history.run.nodes),
-                format!("{count}, from {}", plural(senders.len() as u64, "node")),
+                format!("{count} messages, sent by {}", plural(senders.len() as u64, "node")),
             );
             return Err(violation.with_remark_at_us(
                 last.at_us,
@@ -221,22 +221,27 @@ fn agree_at_the_deadline(
         let Named { leader: named, since } = everybody[&node];
         let (flaw, broken) = match named {
             None => (String::new(), promise),
-            Some(named) if !history.nodes().any(|node| node == named) => (", which does not exist".to_owned(), promise),
-            Some(named) if !everybody.contains_key(&named) => (", which was down".to_owned(), REPLACED),
+            Some(named) if !history.nodes().any(|node| node == named) => {
+                (", but there is no such node".to_owned(), promise)
+            }
+            Some(named) if !everybody.contains_key(&named) => (format!(", but {named} was down"), REPLACED),
             Some(named) if !up.contains(&named) && promise == EACH_SIDE => {
-                (", which it could not reach".to_owned(), promise)
+                (format!(", but could not reach {named}"), promise)
             }
             Some(named) if !up.contains(&named) => (String::new(), promise),
-            _ if named != leader => (format!(", and {first} named {}", in_words(leader)), promise),
+            _ if named != leader => (format!(", but {first} named {}", in_words(leader)), promise),
             _ => continue,
         };
-        let answers: Vec<String> =
-            up.iter().map(|node| format!("{node} names {}", in_words(everybody[node].leader))).collect();
+        let names = |node: &NodeId| match everybody[node].leader {
+            Some(leader) => format!("{node} names {leader}"),
+            None => format!("{node} names no leader"),
+        };
+        let answers: Vec<String> = up.iter().map(names).collect();
         let violation = Violation::of(
             broken,
-            format!("at {due_ms} ms {node} named {}{flaw}", in_words(named)),
+            format!("at {due_ms} ms, {node} named {}{flaw}", in_words(named)),
             format!("after {ELECTION_MS} ms without a change, {}", agreement_in_words(up)),
-            answers.join("; "),
+            answers.join(", "),
         );
         let is_disagreement = named != leader && named.is_some_and(|named| up.contains(&named));
         let violation = if is_disagreement { violation.because(everybody[first].since) } else { violation };
@@ -261,8 +266,11 @@ fn keep_their_leader(
         {
             let violation = Violation::of(
                 STAYS,
-                format!("at {} ms {} began to name {}", observed.at_ms(), observed.node, in_words(named)),
-                format!("it keeps naming {}: there has been no change for {ELECTION_MS} ms or more", in_words(leader)),
+                format!("at {} ms, {} switched to naming {}", observed.at_ms(), observed.node, in_words(named)),
+                format!(
+                    "it keeps naming {}, because nothing has changed for at least {ELECTION_MS} ms",
+                    in_words(leader)
+                ),
                 format!("it names {}", in_words(named)),
             );
             return Err(violation.at(observed.event).because(everybody[&observed.node].since));
@@ -274,6 +282,6 @@ fn keep_their_leader(
 fn agreement_in_words(nodes: &[NodeId]) -> String {
     match nodes {
         [alone] => format!("{alone} names itself"),
-        _ => format!("{} agree on one of them", list_in_words(nodes)),
+        _ => format!("{} agree on one of them as the leader", list_in_words(nodes)),
     }
 }

@@ -105,12 +105,13 @@ fn first_missing_listing(
     let Due { why, .. } = grace.extend(from_ms + JOIN_MS, format!("{JOIN_MS} ms after they became connected"));
     let contact = |node| timeline.history.run.extra.contact(node);
     let expected = format!(
-        "{by} lists {of} from {due_ms} ms on, {why} (the contact of {by} is {}, and that of {of} is {})",
+        "{by} lists {of} from {due_ms} ms on, {why} ({by}'s contact is {}, {of}'s is {})",
         contact(by),
         contact(of)
     );
     let title = grace.title_or(if has_come_back(timeline, of, due_ms) { COMES_BACK } else { NEWCOMER_IS_LISTED });
-    let although = format!("although both were members, connected by contacts or earlier lists since {from_ms} ms");
+    let although =
+        format!("although both were members and had been connected (through contacts or lists) since {from_ms} ms");
     let violation = |happened| {
         Violation::of(
             title,
@@ -235,16 +236,13 @@ pub fn nobody_is_removed_by_mistake(timeline: &Timeline<'_>) -> Verdict {
         let title = if is_slow { SLOW_IS_NOT_REMOVED } else { STAYS_LISTED };
         let truth = last.map_or_else(
             || "had never crashed or left".to_owned(),
-            |last| format!("was down only briefly, last from {} to {} ms", last.from_ms, last.until_ms),
+            |last| format!("had only been down briefly, most recently from {} to {} ms", last.from_ms, last.until_ms),
         );
         let violation = Violation::of(
             title,
-            format!(
-                "{by} removed {of} at {at_ms} ms, although {of} {truth}; {}",
-                silence(timeline.history, of, by, at_ms * 1_000 + 999)
-            ),
-            format!("{of} stays listed: a few lost messages, one bad link or {AWAY_MS} ms of silence remove no member"),
-            timeline.describe(by, of, at_ms),
+            format!("{by} removed {of} at {at_ms} ms, although {of} {truth}"),
+            format!("{of} stays listed despite a few lost messages, one bad link or {AWAY_MS} ms of silence"),
+            format!("when it was removed, {}", silence(timeline.history, of, by, at_ms * 1_000 + 999)),
         );
         Some((at_ms, last.map(|last| last.event).into_iter().fold(violation.at(event), Violation::because)))
     }))
@@ -260,8 +258,8 @@ pub fn leavers_answer(history: &History) -> Verdict {
             let answer = end.filter(|end| matches!(end.fact, Fact::Told(_)));
             let violation = Violation::of(
                 LEAVER_ANSWERS,
-                format!("{node} was asked to leave at {} ms, and had not output `Left` by {due_ms} ms", asked.at_ms()),
-                format!("`Left` within {FAREWELL_MS} ms, even if no other node answers"),
+                format!("{node} was asked to leave at {} ms, but had not output `Left` by {due_ms} ms", asked.at_ms()),
+                format!("`Left` within {FAREWELL_MS} ms, even if no other node replies"),
                 answer.map_or_else(|| "no output".to_owned(), |answer| format!("`Left` at {} ms", answer.at_ms())),
             );
             return Err(end_at_deadline(violation.because(asked.event), due_ms, node, "has not left yet".to_owned()));
@@ -281,7 +279,7 @@ pub fn leavers_are_silent(history: &History) -> Verdict {
         let Some(Sends { at_us, to, .. }) = history.sends.iter().find(is_late) else { continue };
         let violation = Violation::of(
             NOTHING_MADE_UP,
-            format!("{node} output `Left` at {} ms, and sent a message to {to} at {} ms", left.at_ms(), at_us / 1_000),
+            format!("{node} output `Left` at {} ms, but sent a message to {to} at {} ms", left.at_ms(), at_us / 1_000),
             "no message after `Left`: the node may be switched off by then",
             format!("a message {} ms later", (at_us - left.at_us) / 1_000),
         );
@@ -303,7 +301,7 @@ pub fn only_booted_nodes_are_listed(history: &History) -> Verdict {
             // A node that is leaving is no member, and the contract lets it list anything.
             Fact::Shows(list) if !is_leaving[by.index()] => {
                 let Some(of) = list.iter().find(has_not_booted) else { continue };
-                let happened = format!("{by} listed {of} at {at_ms} ms, when {of} had never booted");
+                let happened = format!("{by} listed {of} at {at_ms} ms, although {of} had never booted");
                 let expected = "only nodes that have booted: an address or a contact is not yet a member";
                 return Err(Violation::of(NO_STRANGER, happened, expected, format!("{list:?}")).at(observed.event));
             }
@@ -362,7 +360,7 @@ pub fn messages_are_few(timeline: &Timeline<'_>, grace: Grace) -> Verdict {
             let violation = Violation::of(
                 FEW_MESSAGES,
                 format!("{node} sent {sent} messages from {from_ms} ms to {at_ms} ms, in a run with {nodes} nodes"),
-                format!("at most {MESSAGES_A_WINDOW} messages from each node within {WINDOW_MS} ms, answers included"),
+                format!("at most {MESSAGES_A_WINDOW} messages from each node within {WINDOW_MS} ms, replies included"),
                 format!("{sent} messages {}, sent {}", within(at_ms - from_ms), bursts(window.iter().copied())),
             );
             return Err(end_at_deadline(violation, at_ms, node, "has sent too many messages".to_owned()));

@@ -11,7 +11,7 @@ use harness::processes::{self, Fact, Monitor, Seen, Sends};
 use render::explain::{plural, thousands};
 use sim::{Lane, Protocol};
 
-use super::contract::{Answer, Outcome, Request};
+use super::contract::{Answer, Operation, Outcome, Request};
 use super::contract::{MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S, PROMPT_MS};
 use super::world::{Registering, budget};
 use super::{ANSWERED_ONCE, FEW_MESSAGES, MAJORITY_IS_ENOUGH, ONE_ANSWER};
@@ -23,7 +23,7 @@ pub const OVERLAPPING: &str = "two requests are in progress at once";
 pub const WAITED: &str = "a request has to wait for a majority";
 
 /// The title of a sentence of the fine print, which has no check of its own.
-const ANSWERS_FIT: &str = "Each answer fits a request to its node";
+const ANSWERS_FIT: &str = "Each response matches a request to its node";
 
 /// A request that takes longer than this counts as having waited for a majority. That is five round trips of the usual
 /// network. It only decides about evidence.
@@ -37,6 +37,14 @@ struct Wait {
     from_us: u64,
     /// `u64::MAX` if the request is still open at the end of the run.
     end_us: u64,
+}
+
+/// A request as the words that follow "was asked to": `write 5 (c1#2)`.
+pub fn describe_request(Request { id, operation }: &Request) -> String {
+    match operation {
+        Operation::Read => format!("read ({id:?})"),
+        Operation::Write(value) => format!("write {value} ({id:?})"),
+    }
 }
 
 /// Some order of the operations explains every answer.
@@ -72,12 +80,13 @@ fn check_deadlines(title: &'static str, history: &History, evidence: &mut Eviden
         if end.is_some_and(|end| end.at_ms() <= due_ms) {
             continue;
         }
-        let late = end.map_or("no answer".to_owned(), |end| format!("no answer until {} ms", thousands(end.at_ms())));
+        let late = end.map_or("none".to_owned(), |end| format!("none until {} ms", thousands(end.at_ms())));
         let [asked_ms, from_ms, by_ms, within_ms] = [asked.at_ms(), from_ms, due_ms, PROMPT_MS].map(thousands);
+        let what = describe_request(request);
         let violation = Violation::of(
             title,
-            format!("{node} {request} at {asked_ms} ms, and has not answered by {by_ms} ms"),
-            format!("an answer within {within_ms} ms from {from_ms} ms: from then on it can work with a majority"),
+            format!("{node} was asked to {what} at {asked_ms} ms, and had not responded by {by_ms} ms"),
+            format!("a response within {within_ms} ms, counted from {from_ms} ms, when it could reach a majority"),
             format!("{late}; {}", describe_load(history, index, |request, answer| request.id == answer.id)),
         );
         let remark = format!("no answer to {:?}", request.id);
@@ -154,12 +163,12 @@ fn check_budget(nodes: u64, waits: &[Wait], sent: u64, sent_recently: u64, until
     Err(Violation::of(
         FEW_MESSAGES,
         format!(
-            "in the first {} ms, {nodes} nodes sent {sent} for {requests}, which waited {} ms in all",
+            "in the first {} ms, {nodes} nodes sent {sent} for {requests}, which waited {} ms in total",
             thousands(until_ms),
             thousands(waited_ms)
         ),
         format!(
-            "at most {allowed}: {} for each request + {} a second of waiting + {} a second",
+            "at most {allowed}: {} per request + {} per second of waiting + {} per second",
             MESSAGES_PER_REQUEST * others,
             MESSAGES_PER_WAITING_S * others,
             MESSAGES_PER_S * nodes * others
@@ -185,11 +194,12 @@ impl<X: Protocol<Input = Request, Output = Answer>> Monitor<X> for AnsweredOnce 
                 self.0.insert(*request, node);
             }
             Fact::Told(answer) if take::<Registering>(&mut self.0, node, answer).is_none() => {
+                let Answer { id, outcome } = answer;
                 return Err(Violation::of(
                     ANSWERS_FIT,
-                    format!("{node} {answer}, but no such request was waiting for an answer from it"),
-                    "one answer to each request, of the request's kind, from the node that was asked",
-                    answer.to_string(),
+                    format!("{node} responded to {id:?} with `{outcome:?}`, but had no matching request open"),
+                    "one response to each request, of the right kind, from the node that was asked",
+                    "a response that no client was waiting for",
                 ));
             }
             _ => {}
@@ -201,8 +211,12 @@ impl<X: Protocol<Input = Request, Output = Answer>> Monitor<X> for AnsweredOnce 
     fn explain(violation: Violation, history: &[Seen<'_, X>]) -> Violation {
         let Some(Fact::Told(Answer { id, .. })) = history.last().map(|last| last.fact) else { return violation };
         let about = history.iter().filter_map(|Seen { at_us, node, fact, .. }| match fact {
-            Fact::Asked(request) if request.id == *id => Some(format!("{node} {request} at {} ms", at_us / 1_000)),
-            Fact::Told(answer) if answer.id == *id => Some(format!("{node} {answer} at {} ms", at_us / 1_000)),
+            Fact::Asked(request) if request.id == *id => {
+                Some(format!("{node} was asked to {} at {} ms", describe_request(request), at_us / 1_000))
+            }
+            Fact::Told(answer) if answer.id == *id => {
+                Some(format!("{node} responded with `{:?}` at {} ms", answer.outcome, at_us / 1_000))
+            }
             _ => None,
         });
         let earlier = || history[..history.len() - 1].iter();
@@ -236,12 +250,13 @@ impl Monitor<Registering> for Answered {
 
     fn settled(&self) -> Verdict {
         let Some((request, node)) = self.0.first_key_value() else { return Ok(()) };
+        let what = describe_request(request);
         let ms = thousands(PROMPT_MS);
         Err(Violation::of(
             MAJORITY_IS_ENOUGH,
-            format!("{node} {request}, and does not answer, though it could work with a majority for {ms} ms"),
-            format!("an answer within {ms} ms after a majority becomes available"),
-            "no answer",
+            format!("{node} was asked to {what}, and did not respond, although it could reach a majority for {ms} ms"),
+            format!("a response within {ms} ms once a majority is available"),
+            "no response",
         ))
     }
 }

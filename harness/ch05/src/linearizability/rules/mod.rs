@@ -20,8 +20,8 @@ pub const REFUSED: &str = "a history that is not linearizable is rejected";
 pub const SHOWN: &str = "an order of several operations is shown";
 
 // The titles of the contract's sentences. A check is named after its histories, and the cause may be another.
-const VERDICT_IS_RIGHT: &str = "The verdict on a history is right";
-const STEPS_ARE_ENOUGH: &str = "The checker gives a verdict within its steps";
+const VERDICT_IS_RIGHT: &str = "The checker's verdict is correct";
+const STEPS_ARE_ENOUGH: &str = "The checker gives a verdict within its step budget";
 const WORK_COSTS_STEPS: &str = "The checker takes a step for each operation that it tries";
 const NEVER_GUESSES: &str = "The checker never guesses";
 
@@ -63,16 +63,16 @@ fn check_verdict(history: &History, response: &Response, evidence: &mut Evidence
             let flaw = order_error(&history.0, order).map_or_else(String::new, |flaw| format!(" ({flaw})"));
             return Err(Violation::of(
                 VERDICT_IS_RIGHT,
-                "a history that is not linearizable was called linearizable",
+                "the checker accepted a history that is not linearizable",
                 format!("not linearizable: {why}"),
-                format!("linearizable, by the order {}{flaw}", describe_order(&history.0, order)),
+                format!("linearizable, in the order {}{flaw}", describe_order(&history.0, order)),
             ));
         }
         (Some(Verdict::NotLinearizable), CorrectVerdict::Linearizable(order)) => {
             return Err(Violation::of(
                 VERDICT_IS_RIGHT,
-                "a history that is linearizable was called not linearizable",
-                format!("linearizable, for example by the order {}", describe_order(&history.0, &order)),
+                "the checker rejected a history that is linearizable",
+                format!("linearizable, for example in the order {}", describe_order(&history.0, &order)),
                 "not linearizable",
             ));
         }
@@ -86,13 +86,16 @@ fn out_of_steps(history: &History, taken: u64) -> Violation {
     let width = history.width();
     Violation::of(
         STEPS_ARE_ENOUGH,
-        format!("the checker gave up on {}, {width} of them at once", plural(operations, "operation")),
+        format!(
+            "the checker gave up on a history of {}, with up to {width} in progress at once",
+            plural(operations, "operation")
+        ),
         format!(
             "a verdict within {} steps: 2 × {operations} × {width} × 2^{width}, but at least {}",
             thousands(step_budget(history)),
             thousands(MIN_STEPS)
         ),
-        format!("none, after {}", plural(taken, "step")),
+        format!("no verdict after {}", plural(taken, "step")),
     )
     .by_fine_print("Steps")
 }
@@ -109,7 +112,7 @@ fn check_order(history: &History, response: &Response, evidence: &mut Evidence) 
         };
         return Err(Violation::of(
             ORDER_EXPLAINS,
-            format!("the order that was shown does not explain the history: {flaw}"),
+            format!("the checker's order does not explain the history: {flaw}"),
             format!("an order such as {}", describe_order(&history.0, &right)),
             describe_order(&history.0, order),
         ));
@@ -126,8 +129,12 @@ fn check_steps_taken(history: &History, response: &Response) -> Result<(), Viola
     if response.taken < returned {
         return Err(Violation::of(
             WORK_COSTS_STEPS,
-            format!("an order of {} was found with {}", plural(returned, "operation"), plural(response.taken, "step")),
-            "a step for every operation that is tried, and so at least one for each that is placed",
+            format!(
+                "the checker put {} in order, but took only {}",
+                plural(returned, "operation"),
+                plural(response.taken, "step")
+            ),
+            format!("at least {}: one for each operation that it tries", plural(returned, "step")),
             plural(response.taken, "step"),
         ));
     }
@@ -165,15 +172,15 @@ fn does_not_guess(
     let guess = match (&response.verdict, &right.verdict) {
         (Some(Verdict::NotLinearizable), Some(Verdict::Linearizable(_))) => "not linearizable".to_owned(),
         (Some(Verdict::Linearizable(order)), _) => match order_error(&history.0, order) {
-            Some(flaw) => format!("linearizable, by the order {} ({flaw})", describe_order(&history.0, order)),
+            Some(flaw) => format!("linearizable, in the order {} ({flaw})", describe_order(&history.0, order)),
             None => return check_steps_taken(history, &response),
         },
         _ => return Ok(()),
     };
     let what = format!(
-        "with a limit of {}, the checker returned a wrong verdict; with enough steps it takes {}",
+        "with a limit of {}, the checker returned a wrong verdict (it takes {} when it has enough)",
         plural(step_limit, "step"),
-        thousands(right.taken)
+        plural(right.taken, "step")
     );
     Err(Violation::of(NEVER_GUESSES, what, "`OutOfSteps`, or the right verdict", guess))
 }
@@ -187,7 +194,7 @@ fn describe_order(history: &[Operation], order: &[usize]) -> String {
     };
     let names: Vec<String> = order[order.len().saturating_sub(LISTED)..].iter().map(name).collect();
     match order.len() {
-        0 => "of nothing".to_owned(),
+        0 => "[]".to_owned(),
         length if length > LISTED => format!("…, {}", names.join(", ")),
         _ => names.join(", "),
     }

@@ -74,16 +74,16 @@ pub fn order_error(history: &[Operation], order: &[usize]) -> Option<String> {
     let mut latest: Option<(u64, usize)> = None;
     for index in order {
         let Some(operation) = history.get(*index) else {
-            return Some(format!("it names operation {index}, and the history has {}", history.len()));
+            return Some(format!("it lists index {index}, but the history's length is {}", history.len()));
         };
         if std::mem::replace(&mut placed[*index], true) {
-            return Some(format!("`{operation}` is in it twice"));
+            return Some(format!("it lists `{operation}` twice"));
         }
         if let (Some((called, other)), Some(returned)) = (latest, operation.returned)
             && returned.at < called
         {
             return Some(format!(
-                "`{operation}` had returned before `{}` was called, but comes after it",
+                "`{operation}` comes after `{}`, but returned before that was called",
                 history[other]
             ));
         }
@@ -92,12 +92,12 @@ pub fn order_error(history: &[Operation], order: &[usize]) -> Option<String> {
             Some(next) => value = next,
             None => {
                 let held = value.map_or_else(|| "nil".to_owned(), |value: u32| value.to_string());
-                return Some(format!("`{operation}` takes place when the register holds {held}"));
+                return Some(format!("`{operation}` comes at a point where the register holds {held}"));
             }
         }
     }
     let missing = history.iter().zip(placed).find(|(operation, placed)| operation.returned.is_some() && !placed);
-    missing.map(|(operation, _)| format!("`{operation}` returned and is not in it"))
+    missing.map(|(operation, _)| format!("it leaves out `{operation}`, which has returned"))
 }
 
 /// The value of the register after an operation. `None` if the operation could not have returned what it did.

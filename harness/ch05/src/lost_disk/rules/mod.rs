@@ -16,7 +16,7 @@ use super::world::Recovering;
 use super::world::budget::Usage;
 use super::world::health::Health;
 use super::{FEW_MESSAGES, IN_TIME};
-use crate::quorum_register::rules::AnsweredOnce;
+use crate::quorum_register::rules::{AnsweredOnce, describe_request};
 
 /// Nodes that stay silent after a loss are linearizable too. They never give this evidence.
 pub const SERVED: &str = "a node that has lost its disk answers a read with a value";
@@ -50,12 +50,13 @@ pub fn answered_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
             continue;
         }
         let names = majority.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
-        let late = end.map_or("no answer".to_owned(), |end| format!("no answer until {}", ms(end.at_ms())));
+        let late = end.map_or("none".to_owned(), |end| format!("none until {}", ms(end.at_ms())));
+        let what = describe_request(request);
         let violation = Violation::of(
             IN_TIME,
-            format!("{node} {request} at {}, and has not answered by {}", ms(asked.at_ms()), ms(due_ms)),
+            format!("{node} was asked to {what} at {}, and had not responded by {}", ms(asked.at_ms()), ms(due_ms)),
             format!(
-                "an answer within {} from {}: the majority {names} is intact and free of faults then",
+                "a response within {}, counted from {}, when a majority ({names}) was intact and free of faults",
                 ms(PROMPT_MS),
                 ms(from_ms)
             ),
@@ -94,7 +95,7 @@ pub fn within_message_budget(history: &History, evidence: &mut Evidence) -> Verd
     let losses = plural(history.disk_losses().count() as u64, "lost disk");
     let others = usage.nodes - 1;
     let expected = format!(
-        "at most {}: {} for each request or lost disk + {} a second for {} of waiting + {} a second",
+        "at most {}: {} per request or lost disk + {} per second of waiting ({} in total) + {} per second",
         plural(usage.max_messages(), "message"),
         MESSAGES_PER_TASK * others,
         MESSAGES_PER_WAITING_S * others,

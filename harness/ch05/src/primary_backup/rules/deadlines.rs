@@ -18,8 +18,8 @@ use crate::primary_backup::world::{Replicating, ViewService};
 use crate::primary_backup::{NEW_VIEW, RECOVERY, SERVES_ALONE, SERVES_WITH_A_BACKUP};
 
 // The titles of sentences of the contract that have no check of their own.
-const GETS_READY: &str = "The primary of a stable view gets ready in time";
-const SERVES_OVER_NARROW_LINKS: &str = "Small requests are answered in time over narrow links";
+const GETS_READY: &str = "The primary of a stable view becomes ready in time";
+const SERVES_OVER_NARROW_LINKS: &str = "Small requests get a response in time over low-bandwidth links";
 
 /// From when until when this fault keeps every view from being stable, in microseconds. Crashes are left to
 /// `ViewService`, because only those of the primary and the backup matter. The contract keeps its deadlines with wrong
@@ -125,7 +125,7 @@ impl<'a> Deadlines<'a> {
         if view.backup.is_some() && !self.service.is_ready && now_us > due_us {
             let since_ms = thousands(since_us / 1_000);
             let happened =
-                format!("{view} is stable from {since_ms} ms on, and {primary} is not ready {READY_MS} ms later");
+                format!("{view} was stable from {since_ms} ms on, but {primary} was not ready {READY_MS} ms later");
             let expected = format!("`ready` returns `Some({})` within {READY_MS} ms", view.number);
             let actual = format!("not ready{}", describe_traffic(history, view, since_us..=due_us));
             let violation = Violation::of(GETS_READY, happened, expected, actual).because(heard);
@@ -146,13 +146,14 @@ impl<'a> Deadlines<'a> {
         let since_ms = thousands(since_us / 1_000);
         let asked_ms = thousands(asked.at_ms());
         let happened = format!(
-            "{view} is stable from {since_ms} ms on. At {asked_ms} ms {primary} {request}, and there is no answer \
-             {ANSWER_MS} ms later"
+            "{primary} received `{}` ({:?}) at {asked_ms} ms and did not respond in time, although {view} was stable \
+             from {since_ms} ms on",
+            request.operation, request.id
         );
-        let expected = format!("an answer within {ANSWER_MS} ms, once the view has been stable for {READY_MS} ms");
+        let expected = format!("a response within {ANSWER_MS} ms, once the view has been stable for {READY_MS} ms");
         let title = title_of_late_answer(history, view, *since_us > heard_us, due_us);
         let remark = format!("has not answered {:?}", request.id);
-        let actual = format!("no answer{}", describe_traffic(history, view, asked.at_us..=due_us));
+        let actual = format!("no response{}", describe_traffic(history, view, asked.at_us..=due_us));
         Err(Violation::of(title, happened, expected, actual)
             .because(heard)
             .because(asked.event)

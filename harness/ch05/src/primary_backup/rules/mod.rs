@@ -25,7 +25,7 @@ pub const ALONE: &str = "a primary without a backup answers in time";
 pub const PAIRED: &str = "a primary with a backup answers in time";
 
 /// The title of a sentence of the fine print, which has no check of its own.
-const ANSWERS_FIT: &str = "Each answer fits a request";
+const ANSWERS_FIT: &str = "Each response matches a request";
 
 type History = processes::History<Replicating>;
 
@@ -99,13 +99,13 @@ impl Monitor<Replicating> for AnswersFit {
                 let before =
                     self.requests.get_mut(&answer.id).map(|state| std::mem::replace(state, RequestState::Answered));
                 let (flaw, expected) = match (before, &answer.outcome) {
-                    (None, _) => ("no client has made that request", "answers only to requests that were made"),
-                    (Some(RequestState::OpenGet), Outcome::Done) => ("the request is a get", "`Value`"),
-                    (Some(RequestState::OpenWrite), Outcome::Value(_)) => ("the request is a write", "`Done`"),
+                    (None, _) => ("no client has made that request", "responses only to requests that were made"),
+                    (Some(RequestState::OpenGet), Outcome::Done) => ("used `Done` for a get", "`Value`"),
+                    (Some(RequestState::OpenWrite), Outcome::Value(_)) => ("used `Value` for a write", "`Done`"),
                     _ => return Ok(()),
                 };
-                let violation =
-                    Violation::of(ANSWERS_FIT, format!("{node} {answer}, but {flaw}"), expected, answer.to_string());
+                let happened = format!("{node} responded to {:?}, but {flaw}", answer.id);
+                let violation = Violation::of(ANSWERS_FIT, happened, expected, format!("{node} {answer}"));
                 return Err(violation.by_fine_print("Answers"));
             }
             _ => {}

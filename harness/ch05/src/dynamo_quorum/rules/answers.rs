@@ -63,22 +63,26 @@ impl Monitor<Storing> for AnswersFit {
         let request = self.0.record(node, fact);
         let Fact::Told(answer) = fact else { return Ok(()) };
         let broken = |why: String, expected| {
-            Err(Violation::of(ANSWERS_FIT, format!("{node} {answer}, but {why}"), expected, answer.to_string()))
+            let happened = format!("{node}'s response to {:?} {why}", answer.id);
+            Err(Violation::of(ANSWERS_FIT, happened, expected, format!("{node} {answer}")))
         };
         let Some(Request { key, .. }) = request else {
             return broken(
-                "no such request was waiting for an answer from it".to_owned(),
-                "one answer to each request, of the request's kind, from the node that was asked",
+                "matches no request that it had open".to_owned(),
+                "one response to each request, of the right kind, from the node that was asked",
             );
         };
         let Outcome::Found { values, .. } = &answer.outcome else { return Ok(()) };
         let mut earlier = BTreeSet::new();
         for value in values {
             if !self.0.keys[&key].is_written(*value) {
-                return broken(format!("nobody has put {value} in key {key}"), "only values that were put in this key");
+                return broken(
+                    format!("contains {value}, which no client has put in key {key}"),
+                    "only values that were put in this key",
+                );
             }
             if !earlier.insert(value) {
-                return broken(format!("that has {value} twice"), "each value at most once");
+                return broken(format!("contains {value} twice"), "each value at most once");
             }
         }
         Ok(())
@@ -96,8 +100,10 @@ impl Monitor<Storing> for StaysReplaced {
         let Some((old, new)) = self.0.keys[&key].replaced(values) else { return Ok(()) };
         Err(Violation::of(
             STAYS_REPLACED,
-            format!("the get {id:?} of key {key} at {node} returned {old} beside {new}, which replaces it"),
-            format!("not {old}: the put of {new} came after a get that covered it"),
+            format!(
+                "a get of key {key} ({id:?}) at {node} returned both {old} and {new}, although {new} replaces {old}"
+            ),
+            format!("a result without {old}: the put of {new} carried the context of a get that covered {old}"),
             format_values(values),
         ))
     }

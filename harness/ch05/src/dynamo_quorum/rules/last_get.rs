@@ -42,7 +42,7 @@ impl Monitor<Storing> for NoPutLost {
                     let ms = thousands(REPAIR_MS);
                     return Err(Violation::of(
                         NO_PUT_LOST,
-                        format!("{by} answered the put of {value}, but a get at {node} returned {values}"),
+                        format!("{by} acknowledged the put of {value}, but a later get at {node} returned {values}"),
                         format!("{value} among the values: nothing replaces it, and there was no fault for {ms} ms"),
                         values,
                     ));
@@ -57,7 +57,7 @@ impl Monitor<Storing> for NoPutLost {
         if self.is_over {
             Ok(())
         } else {
-            Err(Violation::of(TWO_ARE_ENOUGH, "the last get has no answer", "an answer", "no answer"))
+            Err(Violation::of(TWO_ARE_ENOUGH, "the last get received no response", "a response", "none"))
         }
     }
 

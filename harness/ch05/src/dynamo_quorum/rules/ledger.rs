@@ -148,7 +148,7 @@ impl<'a> Ledger<'a> {
                     SETTLED_GETS_AGREE,
                     format!("{}, but {}", self.describe(first), self.describe(get)),
                     format!(
-                        "the same values: there was no fault and no put of the key for {} ms",
+                        "the same values from both: there had been no fault, and no put of this key, for {} ms",
                         thousands(REPAIR_MS)
                     ),
                     format!("{} and {}", format_values(first.values), format_values(get.values)),
@@ -177,11 +177,12 @@ impl<'a> Ledger<'a> {
                     SMALL_CONTEXTS,
                     format!("{}, with a context of {bytes}", self.describe(get)),
                     format!(
-                        "at most {limit} bytes for a settled get: {CONTEXT_BYTES_PER_NODE} for each of {nodes} nodes"
+                        "at most {limit} bytes ({CONTEXT_BYTES_PER_NODE} for each of {nodes} nodes) after {} ms \
+                         without a fault or a put of this key",
+                        thousands(REPAIR_MS)
                     ),
-                    format!("{bytes}, after {} of the key", plural(puts as u64, "put")),
-                )
-                .by_fine_print("Settled");
+                    format!("{bytes}, after {} of this key", plural(puts as u64, "put")),
+                );
                 return Err(violation.at(get.answered.event));
             }
             evidence.count_many(SETTLED, (!get.values.is_empty()).into());
@@ -208,7 +209,7 @@ impl<'a> Ledger<'a> {
                 let homes = list_in_words(&self.history.run.extra.homes[get.key]);
                 let violation = Violation::of(
                     title,
-                    format!("{node} answered the put of {value} at {at_ms} ms, but {}", self.describe(get)),
+                    format!("{node} acknowledged the put of {value} at {at_ms} ms, but {}", self.describe(get)),
                     format!("{value}, or a value that replaces it: {} (the key's homes are {homes})", why()),
                     format_values(get.values),
                 );
@@ -252,6 +253,6 @@ impl<'a> Ledger<'a> {
     fn describe(&self, &Get { id, key, index, answered, values, .. }: &Get<'_>) -> String {
         let node = answered.node;
         let at_ms = thousands(self.history.facts[index].at_ms());
-        format!("the get {id:?} of key {key}, requested at {node} at {at_ms} ms, returned {}", format_values(values))
+        format!("a get of key {key} ({id:?}) sent to {node} at {at_ms} ms returned {}", format_values(values))
     }
 }

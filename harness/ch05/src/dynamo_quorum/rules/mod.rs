@@ -122,13 +122,17 @@ pub fn answered_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
             evidence.count_many(AWAY, (answer.is_some() && is_away).into());
             continue;
         }
-        let late = answer.map_or("no answer".to_owned(), |end| format!("an answer at {} ms", thousands(end.at_ms())));
+        let late = answer.map_or("none".to_owned(), |end| format!("a response at {} ms", thousands(end.at_ms())));
         let load = describe_load(history, index, |request, answer| request.id == answer.id);
         let [asked_ms, from_ms, by_ms] = [asked.at_ms(), from_ms, due_ms].map(thousands);
+        let what = match &request.operation {
+            Operation::Get => format!("get key {} ({:?})", request.key, request.id),
+            Operation::Put { value, .. } => format!("put {value} in key {} ({:?})", request.key, request.id),
+        };
         let violation = Violation::of(
             TWO_ARE_ENOUGH,
-            format!("{node} {request} at {asked_ms} ms, and has not answered by {by_ms} ms"),
-            format!("an answer within {PROMPT_MS} ms from {from_ms} ms: it can work with {other}"),
+            format!("{node} was asked to {what} at {asked_ms} ms, and had not responded by {by_ms} ms"),
+            format!("a response within {PROMPT_MS} ms, counted from {from_ms} ms, when it could reach {other}"),
             format!("{late}; {load}"),
         );
         let remark = format!("no answer to {:?}", request.id);
@@ -157,8 +161,9 @@ pub fn handed_over(history: &History, evidence: &mut Evidence) -> Verdict {
                 plural(homes.len() as u64, "key")
             ),
             format!("{bytes}, {} of them in the names of values and logs", history.names[node.index()]),
-        )
-        .by_fine_print("The disk");
+        );
+        let is_due_to_names = history.written[node.index()] <= max_bytes + history.names[node.index()];
+        let violation = if is_due_to_names { violation.by_fine_print("The disk") } else { violation };
         return Err(history.missing(violation, node, format!("still has {bytes} on its disk")));
     }
     // An empty disk alone proves nothing: the node may never have taken a value, or may have dropped it.

@@ -191,12 +191,15 @@ impl LawOfJoins {
     const ALL: [LawOfJoins; 4] =
         [LawOfJoins::Commutative, LawOfJoins::Associative, LawOfJoins::Idempotent, LawOfJoins::Absorbing];
 
+    /// What it means that this law is broken.
     fn description(self) -> &'static str {
         match self {
-            LawOfJoins::Commutative => "n1 joined with n2 and n2 joined with n1 (joining is commutative)",
-            LawOfJoins::Associative => "(n1 with n2) with n5 and n1 with (n2 with n5) (joining is associative)",
-            LawOfJoins::Idempotent => "n1 joined with itself and n1 (joining is idempotent)",
-            LawOfJoins::Absorbing => "n1 joined with n2 twice and n1 joined with n2 once (joining is idempotent)",
+            LawOfJoins::Commutative => "`join` is not commutative: joining n2 into n1 differs from joining n1 into n2",
+            LawOfJoins::Associative => {
+                "`join` is not associative: (n1 join n2) join n5 differs from n1 join (n2 join n5)"
+            }
+            LawOfJoins::Idempotent => "`join` is not idempotent: joining n1's replica with itself changes it",
+            LawOfJoins::Absorbing => "`join` is not idempotent: joining n2 into n1 twice differs from joining it once",
         }
     }
 }
@@ -279,11 +282,11 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
         None => Ok(()),
         Some((law, _, [one, other])) => Err(Violation::of(
             JOIN_LAWS,
-            format!("these two are not equal: {}", law.description()),
-            "the same on both sides: equal (`==`), and with the same value".to_owned(),
+            law.description(),
+            "two results that are equal (`==`) and have the same value",
             match outcome.unequal.filter(|_| one == other) {
                 Some([left, right]) => {
-                    format!("both have the value {one}, but `==` tells them apart:\n{left}\n{right}")
+                    format!("both have the value {one}, but `==` says that they differ:\n{left}\n{right}")
                 }
                 None => format!("the values are {one} and {other}"),
             },

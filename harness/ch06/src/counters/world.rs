@@ -89,6 +89,10 @@ impl Workload for Counting {
         is_larger
     }
 
+    fn reworded(request: &Self::Ask) -> Option<String> {
+        replicas::reworded(request)
+    }
+
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         MAX_CRASHES
     }

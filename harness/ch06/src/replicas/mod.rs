@@ -98,6 +98,16 @@ impl<C: fmt::Display> fmt::Display for Ask<C> {
     }
 }
 
+/// A request in a story's list of steps. The "must" of its `Display` would read like the rule that was broken.
+#[cfg(any(feature = "counters", feature = "or_set"))]
+pub fn reworded<C: fmt::Display>(ask: &Ask<C>) -> Option<String> {
+    match ask {
+        Ask::Change(change) => Some(format!("is asked to {change}")),
+        Ask::Next(what, _) => what.strip_prefix("must ").map(|what| format!("is asked to {what}")),
+        Ask::Read | Ask::ReadAfterRestarts => None,
+    }
+}
+
 /// Requests are numbered in the order in which they are made.
 pub fn step<X: Replicated>(ask: &Ask<X::Change>, node: NodeId, history: &History<X>) -> Step<X> {
     let number = history.last_request(|request| Some(X::request_parts(request).0)).unwrap_or(0) + 1;

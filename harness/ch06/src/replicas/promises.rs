@@ -21,7 +21,10 @@ pub const CRASH: &str = "a_crash_loses_nothing";
 pub const SILENCE: &str = "there_is_silence_when_there_is_nothing_to_say";
 
 /// The title of the sentence that a needless answer breaks. It has no check of its own.
-pub const ANSWERS_FIT: &str = "Each answer belongs to a request that is waiting";
+pub const ANSWERS_FIT: &str = "Each response matches an open request";
+
+/// The `expected` of a missing or needless response.
+pub const ONE_RESPONSE: &str = "exactly one response to each request, before its handler returns";
 
 // The evidence that the rules count.
 pub const ALONE: &str = "a node gets a request during a partition";
@@ -75,16 +78,9 @@ pub fn all_show_the_same<V: PartialEq + Display>(reads: &[Read<V>]) -> Verdict {
         None => Ok(()),
         Some(other) => Err(Violation::of(
             AGREE,
-            format!(
-                "{}, {} showed {} and {} showed {}",
-                after_time_to_agree(),
-                first.node,
-                first.value,
-                other.node,
-                other.value
-            ),
+            format!("{}, {} and {} still returned different values", after_time_to_agree(), first.node, other.node),
             "the same value at all nodes",
-            format!("{} and {}", first.value, other.value),
+            format!("{} at {}, but {} at {}", first.value, first.node, other.value, other.node),
         )
         .because(first.at)
         .at(other.at)),
@@ -113,7 +109,6 @@ pub fn answers_alone<X: Replicated>(history: &History<X>, evidence: &mut Evidenc
 /// Each request is answered once, at the instant at which it is made, unless a crash comes first. Several requests may
 /// come at one instant.
 pub fn is_answered<X: Replicated>(history: &History<X>) -> Verdict {
-    const EXPECTED: &str = "one answer to each request, immediately";
     let mut unanswered: Vec<(&TimedFact<X>, &X::Input)> = Vec::new();
     for observed in &history.facts {
         // Time has passed, and a request is still open. It is reported below.
@@ -129,9 +124,10 @@ pub fn is_answered<X: Replicated>(history: &History<X>) -> Verdict {
                     let (wanted, change) = X::request_parts(request);
                     asked.node == node && wanted == number && change.is_none() == value.is_some()
                 }) else {
-                    let happened =
-                        format!("{node} answered `{answer}`, which matches no request that it had just received");
-                    return Err(Violation::of(ANSWERS_FIT, happened, EXPECTED, answer.to_string()).at(observed.event));
+                    let happened = format!("{node}'s response matches no request that it had just received");
+                    return Err(
+                        Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")).at(observed.event)
+                    );
                 };
                 unanswered.remove(index);
             }
@@ -140,8 +136,8 @@ pub fn is_answered<X: Replicated>(history: &History<X>) -> Verdict {
         }
     }
     let Some((asked, request)) = unanswered.first() else { return Ok(()) };
-    let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
-    Err(Violation::of(ANSWERS, happened, EXPECTED, "none").at(asked.event))
+    let happened = format!("{} did not respond to request `{request}` at once", asked.node);
+    Err(Violation::of(ANSWERS, happened, ONE_RESPONSE, "no response").at(asked.event))
 }
 
 /// The rule [`is_answered`] for a search, which has no times: a node must answer a request before it gets another.
@@ -154,8 +150,8 @@ pub struct AnswersAlone {
 impl AnswersAlone {
     fn is_answered(&self, node: NodeId) -> Verdict {
         self.unanswered.get(&node).map_or(Ok(()), |(number, _)| {
-            let happened = format!("{node} was asked #{number} and gave no answer before its handler ended");
-            Err(Violation::of(ANSWERS, happened, "one answer to each request, immediately", "none"))
+            let happened = format!("{node} did not respond to request #{number} at once");
+            Err(Violation::of(ANSWERS, happened, ONE_RESPONSE, "no response"))
         })
     }
 }
@@ -171,15 +167,8 @@ impl<X: Replicated> Monitor<X> for AnswersAlone {
             Fact::Told(answer) => {
                 let (number, value) = X::answer_parts(answer);
                 if self.unanswered.remove(&node) != Some((number, value.is_some())) {
-                    let happened = format!(
-                        "{node} answered `{answer}`, which does not match the request that it had just received"
-                    );
-                    return Err(Violation::of(
-                        ANSWERS_FIT,
-                        happened,
-                        "one answer to each request, immediately",
-                        answer.to_string(),
-                    ));
+                    let happened = format!("{node}'s response does not match the request that it had just received");
+                    return Err(Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")));
                 }
             }
             Fact::Crashed => drop(self.unanswered.remove(&node)),
@@ -216,9 +205,9 @@ pub fn falls_silent<X: Replicated>(history: &History<X>, evidence: &mut Evidence
                 let until_ms = window[messages - 1].div_ceil(1_000);
                 let violation = Violation::of(
                     SILENCE,
-                    format!("{from} sent {to} {messages} messages in {seconds} s while there was nothing to say"),
+                    format!("{from} sent {messages} messages to {to} in {seconds} s, although the cluster was idle"),
                     format!(
-                        "at most {IDLE_PER_S} a second from each node to each other node, so {max_messages} in all"
+                        "at most {max_messages} ({IDLE_PER_S} per second to each node), plus 2 because delays vary"
                     ),
                     format!("{messages} messages from {from_ms} ms to {until_ms} ms"),
                 );

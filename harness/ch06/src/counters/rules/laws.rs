@@ -15,7 +15,7 @@ pub const UP_AND_DOWN: &str = "a_counter_counts_what_it_knows_up_and_down";
 pub const CHANGED: &str = "a copy counts changes of more than one replica";
 
 // The titles of sentences of the contract that have no check of their own.
-const EQUALITY: &str = "Copies are equal only if they know of the same changes";
+const EQUALITY: &str = "Replicas are equal only if they know of the same changes";
 const SUM_OF_CHANGES: &str = "A counter's value is the sum of its known changes";
 
 /// Judges the counter that goes up and down. If the script never counts down, it also judges the growing counter.
@@ -25,7 +25,7 @@ pub fn laws_of_both_types([growing, both]: &[Play; 2], script: &Script, evidence
         return Ok(());
     }
     joins_and_equality(growing, script, &mut Evidence::default()).map_err(|violation| Violation {
-        happened: format!("in the growing counter, {}", violation.happened),
+        happened: format!("in the grow-only counter, {}", violation.happened),
         ..violation
     })
 }
@@ -41,9 +41,9 @@ fn joins_and_equality(play: &Play, script: &Script, evidence: &mut Evidence) -> 
     if first != second && !outcome.apart {
         return Err(Violation::of(
             EQUALITY,
-            "n1 and n2 know of different changes, but their copies compare as equal",
-            "two counters that are equal only if they know of the same changes".to_owned(),
-            format!("equal, with the values {} and {}", outcome.values[0], outcome.values[1]),
+            "n1 and n2 know of different changes, but their counters compare as equal",
+            "`==` is false, even if the two values are the same",
+            format!("`==` is true; the values are {} and {}", outcome.values[0], outcome.values[1]),
         ));
     }
     keeps_the_laws(play, script, evidence)
@@ -74,12 +74,12 @@ pub fn counts_what_it_knows(play: &Play, script: &Script, evidence: &mut Evidenc
         if outcome.values[replica] != expected {
             let listed: Vec<String> =
                 changes.iter().map(|(writer, by)| format!("{by:+} by {}", name(*writer))).collect();
-            let listed = if listed.is_empty() { "nothing".to_owned() } else { listed.join(", ") };
+            let listed = if listed.is_empty() { "none".to_owned() } else { listed.join(", ") };
             let title = if counts_down(script) { UP_AND_DOWN } else { SUM_OF_CHANGES };
             return Err(Violation::of(
                 title,
-                format!("the copy of {} has the value {}", name(replica), outcome.values[replica]),
-                format!("{expected}: it knows of {listed}"),
+                format!("{}'s counter has the value {} instead of {expected}", name(replica), outcome.values[replica]),
+                format!("{expected}, the sum of the changes that it knows of ({listed})"),
                 outcome.values[replica].to_string(),
             ));
         }

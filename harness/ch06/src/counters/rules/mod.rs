@@ -33,7 +33,7 @@ type Past<'a> = replicas::Past<'a, By, i64>;
 pub const POSSIBLE: &str = "a_value_is_possible";
 
 /// The title of a sentence of the fine print, which has no check of its own.
-const KEEPS_TRYING: &str = "Two nodes that differ keep trying during a partition";
+const KEEPS_TRYING: &str = "Two nodes that disagree keep sending during a partition";
 
 // The evidence that the rules count.
 pub const READ: &str = "a value is read while changes are still spreading";
@@ -106,11 +106,14 @@ impl ValueRule<Counting> for Possible {
             return Ok(());
         }
         let expected = if rest.is_empty() {
-            format!("{own}, the sum of its own changes: there is nothing else to count")
+            format!("{own}, the sum of the changes that it has acknowledged: there are no others to count")
         } else {
-            format!("{own}, the sum of its own changes, plus any of these others, each once: {}", listed(&rest))
+            format!(
+                "{own} from the changes that it has acknowledged, plus any of these, each at most once: {}",
+                listed(&rest)
+            )
         };
-        let happened = format!("{} answered {} at {} ms", read.node, read.value, read.at_ms);
+        let happened = format!("{} returned the impossible value {} at {} ms", read.node, read.value, read.at_ms);
         Err(wrong_value(
             POSSIBLE,
             (happened, expected),
@@ -174,10 +177,10 @@ fn is_exact(past: &Past<'_>, read: &Read) -> Verdict {
     }
     let maybe = match unanswered.len() {
         0 => String::new(),
-        _ => format!("; it may or may not include the unanswered changes: {}", listed(&unanswered)),
+        _ => format!(", plus any of these unacknowledged ones: {}", listed(&unanswered)),
     };
-    let happened = format!("{}, {} answered {}", after_time_to_agree(), read.node, read.value);
-    let expected = format!("{done}: the sum of all changes that were answered as done{maybe}");
+    let happened = format!("{}, {} returned the wrong value, {}", after_time_to_agree(), read.node, read.value);
+    let expected = format!("{done}, the sum of all acknowledged changes{maybe}");
     Err(wrong_value(AGREE, (happened, expected), read, done, past.changes.values()))
 }
 
@@ -232,8 +235,11 @@ fn keeps_trying(operations: &Operations<'_>) -> Verdict {
     let times_ms: Vec<u64> = [last_request_ms].into_iter().chain(sends_ms).chain([partition.until_ms]).collect();
     let long_silence = times_ms.windows(2).find(|gap| gap[1] > gap[0] + AGREED_MS + MARGIN_MS);
     let Some([from, to]) = long_silence else { return Ok(()) };
-    let happened = format!("a partition hid a change of {}, and nothing was sent from {from} to {to} ms", last.node);
-    let expected = "a message at least every 2 s: the partition may end at any moment, and 2 s later all must agree";
+    let happened = format!(
+        "a partition kept {}'s change from its peer, and neither sent anything from {from} to {to} ms",
+        last.node
+    );
+    let expected = "a message at least every 2 s: the partition may end at any moment, and they must agree 2 s later";
     let violation = Violation::of(KEEPS_TRYING, happened, expected, format!("none for {} ms", to - from))
         .by_fine_print("Keep trying");
     Err(violation.because(last.at).with_remark_at_ms(*to, Lane::from(last.node), "has been silent for too long"))
@@ -261,7 +267,7 @@ fn hides_a_difference(operations: &Operations<'_>, node: NodeId, partition: Span
 
 /// Idle nodes send little, and keep their value. No other run reads a node long after the last fault.
 pub fn stays_idle(history: &History, evidence: &mut Evidence) -> Verdict {
-    falls_silent(history, evidence).map_err(|violation| violation.by_fine_print("Counting messages"))?;
+    falls_silent(history, evidence)?;
     is_kept(&Operations::of(history))
 }
 

@@ -165,6 +165,10 @@ impl Workload for Listing {
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_loses_nothing", "what_is_gone_leaves_nothing_behind"];
 
+    fn reworded(request: &Self::Ask) -> Option<String> {
+        replicas::reworded(request)
+    }
+
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         MAX_CRASHES
     }

@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 use explore::{Evidence, Verdict, Violation};
 
 use crate::joins::{Knowledge, Step, keeps_the_laws, name};
-use crate::or_set::contract::Name;
 use crate::or_set::world::{Change, Elements, Play, Script};
 
 // The names of the promises.
@@ -26,15 +25,14 @@ pub const AGAIN: &str = "an element is added, removed and added again, and other
 pub const GONE: &str = "an element that one replica has added and another one removed is gone";
 
 // The titles of sentences of the contract that have no check of their own.
-const EQUALITY: &str = "Copies that know of the same changes are equal";
-const STAYS_ADDED: &str = "An element that nobody has removed stays in every copy that knows of it";
-const ONLY_ADDED: &str = "A copy has only elements that it knows to be added";
+const EQUALITY: &str = "Replicas that know of the same changes are equal";
+const STAYS_ADDED: &str = "An element that nobody has removed stays in every replica that knows of it";
+const ONLY_ADDED: &str = "A replica contains only elements whose addition has reached it";
 
 /// The changes of one element that a copy knows at the end of a script.
 struct ElementHistory<'a> {
     script: &'a Script,
     knowledge: &'a Knowledge,
-    element: &'a str,
     replica: usize,
     additions: BTreeSet<usize>,
     removals: BTreeSet<usize>,
@@ -53,7 +51,7 @@ impl<'a> ElementHistory<'a> {
         };
         let additions = known_changes(true).collect();
         let removals = known_changes(false).collect();
-        ElementHistory { script, knowledge, element, replica, additions, removals, any_copy_has_elements: false }
+        ElementHistory { script, knowledge, replica, additions, removals, any_copy_has_elements: false }
     }
 
     fn knew(&self, later: usize, earlier: usize) -> bool {
@@ -73,8 +71,8 @@ impl<'a> ElementHistory<'a> {
     }
 
     fn describe_step(&self, change: usize) -> String {
-        let (replica, what) = self.script.change(change);
-        format!("step {} ({}: {what})", change + 1, name(replica))
+        let (replica, _) = self.script.change(change);
+        format!("step {} (at {})", change + 1, name(replica))
     }
 }
 
@@ -98,13 +96,13 @@ fn check_each_element(
                 ElementHistory { any_copy_has_elements, ..ElementHistory::of(script, &knowledge, element, replica) };
             let is_present = elements.contains(element);
             rule(&history, is_present).map_err(|(title, expected)| {
-                let not = if is_present { "" } else { "not " };
-                Violation::of(
-                    title,
-                    format!("{} is {not}in the copy of {}", Name(element), name(history.replica)),
-                    expected,
-                    Elements(elements.clone()).to_string(),
-                )
+                let node = name(history.replica);
+                let happened = if is_present {
+                    format!("{node}'s replica contains {element:?}, which should not be there")
+                } else {
+                    format!("{element:?} is missing from {node}'s replica")
+                };
+                Violation::of(title, happened, expected, Elements(elements.clone()).to_string())
             })?;
         }
     }
@@ -123,8 +121,13 @@ pub fn joins_and_compares(play: &Play, script: &Script, evidence: &mut Evidence)
         !change.adds() && before[index].iter().all(|earlier| *script.change(*earlier).1 != addition)
     };
     if known[0].symmetric_difference(&known[1]).all(is_needless_removal) && play(script).apart {
-        let expected = "equal sets: they know of the same changes, and removing what is not there changes nothing";
-        return Err(Violation::of(EQUALITY, "the copies of n1 and n2 are not equal", expected, "`==` is false"));
+        let expected = "equal sets: they know of the same changes, and removing an absent element changes nothing";
+        return Err(Violation::of(
+            EQUALITY,
+            "n1's and n2's replicas do not compare as equal",
+            expected,
+            "`==` is false",
+        ));
     }
     Ok(())
 }
@@ -141,8 +144,7 @@ pub fn addition_wins(play: &Play, script: &Script, evidence: &mut Evidence) -> V
         Err((
             ADDITION_WINS,
             format!(
-                "{} is there: it was added in {}, and the removal in {} did not know of that",
-                Name(history.element),
+                "a set that contains it: it was added in {}, and the removal in {} did not know of that addition",
                 history.describe_step(addition),
                 history.describe_step(removal)
             ),
@@ -173,12 +175,12 @@ pub fn can_come_back(play: &Play, script: &Script, evidence: &mut Evidence) -> V
                 let removed = history.describe_step(*removal);
                 (
                     ADDED_AGAIN,
-                    format!("{} is there: added in {added}, after its removal in {removed}", Name(history.element)),
+                    format!("a set that contains it: it was added in {added}, after its removal in {removed}"),
                 )
             }
             None => (
                 STAYS_ADDED,
-                format!("{} is there: added in {added}, and nobody has removed it", Name(history.element)),
+                format!("a set that contains it: it was added in {added}, and this replica knows of no removal"),
             ),
         })
     })
@@ -202,14 +204,11 @@ pub fn is_gone(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict
             return Ok(());
         }
         Err(match history.removals.iter().next_back() {
-            None => {
-                (ONLY_ADDED, format!("{} is not there: this copy knows of no addition of it", Name(history.element)))
-            }
+            None => (ONLY_ADDED, "a set without it: no addition of it has reached this replica".to_owned()),
             Some(removal) => (
                 STAYS_REMOVED,
                 format!(
-                    "{} is not there: this copy knows that all its additions were removed, the last in {}",
-                    Name(history.element),
+                    "a set without it: every addition that this replica knows of was removed; the last removal was {}",
                     history.describe_step(*removal)
                 ),
             ),

@@ -15,8 +15,8 @@ use harness::processes::Fact;
 use render::explain::plural;
 use search::{Blame, Oracle};
 
-use super::{SHOWS_ADDITIONS, SHOWS_NO_REMOVED, SHOWS_ONLY_ADDED};
-use crate::or_set::contract::{Answer, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Name, Request};
+use super::{SHOWS_ADDITIONS, SHOWS_NO_REMOVED, SHOWS_ONLY_ADDED, cite_bytes_if_close, describe_wrong_set};
+use crate::or_set::contract::{Answer, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Request};
 use crate::or_set::world::{Change, Elements, Listing, guest_by_number};
 use crate::replicas::promises::after_time_to_agree;
 use crate::replicas::{AGREED_MS, Replicated};
@@ -104,7 +104,10 @@ struct WrongSet {
     title: &'static str,
     /// Whether it has a guest that the node has removed itself.
     is_back: bool,
-    expected: String,
+    /// The element that is missing, or that must not be there.
+    element: String,
+    /// Why the set must have that element, or must not.
+    why: String,
 }
 
 /// The changes of a run, and who knows of them.
@@ -176,22 +179,21 @@ impl Ledger {
                 if let Some(addition) = self.changes.get(first_certain) {
                     let adder = id(addition.node);
                     let node = id(node);
-                    let why = format!("{adder} added it, and {node} can't have heard of a removal that knew of that");
-                    let expected = format!("{name} is there: {why}");
-                    return Err(WrongSet { title: SHOWS_ADDITIONS, is_back: false, expected });
+                    let why = format!("{adder} added it, and {node} can't have heard of a removal that covers it");
+                    return Err(WrongSet { title: SHOWS_ADDITIONS, is_back: false, element: name.clone(), why });
                 }
             } else if additions & possible == 0 {
                 let removal =
                     self.changes_in(must).filter(|it| usize::from(it.guest) == guest && it.covers != 0).last();
                 let why = removal.map_or("no addition of it can have reached this node".to_owned(), |it| {
                     format!(
-                        "every addition of it that can have reached this node was removed, the last by {}",
+                        "every addition that can have reached this node was removed; the last removal was by {}",
                         id(it.node)
                     )
                 });
                 let is_back = removal.is_some() && additions & may & !self.covered(own) == 0;
                 let title = if removal.is_some() { SHOWS_NO_REMOVED } else { SHOWS_ONLY_ADDED };
-                return Err(WrongSet { title, is_back, expected: format!("{name} is not there: {why}") });
+                return Err(WrongSet { title, is_back, element: name.clone(), why });
             } else if (additions & possible).is_power_of_two() {
                 // Exactly one addition can explain the guest, so the node knows of it.
                 proven |= additions & possible;
@@ -247,15 +249,19 @@ impl Oracle for Ledger {
                 knows.must |= knows.own;
             }
             Fact::Told(Answer::Elements { elements, .. }) => {
-                let wrong = |WrongSet { title, is_back, expected }| {
-                    let value = Elements(elements.clone()).to_string();
-                    self.blame(is_back, Violation::of(title, format!("{} showed {value}", id(node)), expected, value))
+                let wrong = |WrongSet { title, is_back, element, why }| {
+                    let (happened, expected) =
+                        describe_wrong_set(id(node), &element, elements.contains(&element), &why);
+                    self.blame(
+                        is_back,
+                        Violation::of(title, happened, expected, Elements(elements.clone()).to_string()),
+                    )
                 };
                 let mut shown = 0;
                 for element in elements {
                     let stranger = || {
-                        let expected = format!("{} is not there: nobody has ever added it", Name(element));
-                        wrong(WrongSet { title: SHOWS_ONLY_ADDED, is_back: false, expected })
+                        let why = "nobody has ever added it".to_owned();
+                        wrong(WrongSet { title: SHOWS_ONLY_ADDED, is_back: false, element: element.clone(), why })
                     };
                     shown |= 1 << NAMES.iter().position(|name| name == element).ok_or_else(stranger)?;
                 }
@@ -297,23 +303,22 @@ impl Oracle for Ledger {
             if first != shown {
                 let first = named(first);
                 let shown = named(shown);
-                let happened = format!("{}, n1 showed {first} and {node} showed {shown}", after_time_to_agree());
-                let violation =
-                    Violation::of(AGREE, happened, "the same value at all nodes", format!("{first} and {shown}"));
+                let happened = format!("{}, n1 and {node} still returned different values", after_time_to_agree());
+                let actual = format!("{first} at n1, but {shown} at {node}");
+                let violation = Violation::of(AGREE, happened, "the same value at all nodes", actual);
                 return Err(self.blame(false, violation));
             }
             let allowed = nodes * DISK_PER_NODE_BYTES + shown.count_ones() as usize * DISK_PER_ELEMENT_BYTES;
             if bytes > allowed {
                 let set = plural(shown.count_ones().into(), "element");
-                let happened = format!(
-                    "{bytes} bytes were on the disk of {node} after {seconds} calm seconds, with {set} in its set"
-                );
+                let happened =
+                    format!("{node}'s disk held {bytes} bytes for a set of {set}, after {seconds} s of idle time");
                 let rule = format!(
                     "{DISK_PER_NODE_BYTES} for each of {nodes} nodes and {DISK_PER_ELEMENT_BYTES} for each element"
                 );
                 let violation =
                     Violation::of(DISK, happened, format!("at most {allowed} bytes: {rule}"), format!("{bytes} bytes"));
-                return Err(Blame(&[DISK], Box::new(violation.by_fine_print("Bytes"))));
+                return Err(Blame(&[DISK], Box::new(cite_bytes_if_close(violation, bytes, allowed))));
             }
         }
         Ok(())

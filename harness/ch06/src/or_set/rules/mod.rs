@@ -19,7 +19,7 @@ use harness::processes::{self, Fact};
 use render::explain::plural;
 use sim::Fault;
 
-use super::contract::{DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Name};
+use super::contract::{DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES};
 use super::world::{Elements, Listing, WHO_IS_THERE};
 use crate::replicas::AGREED_MS;
 use crate::replicas::promises::{
@@ -40,12 +40,30 @@ pub const SURVIVED: &str = "a change is answered as done, and an added element i
 pub const MANY: &str = "a hundred elements are added and removed, and one that was added stays";
 
 // The titles of sentences of the contract that have no check of their own.
-const SHOWS_ADDITIONS: &str = "A node shows each element that it must know to be there";
-const SHOWS_NO_REMOVED: &str = "A node shows no element that it must know to be removed";
-const SHOWS_ONLY_ADDED: &str = "A node shows only elements whose addition has reached it";
+const SHOWS_ADDITIONS: &str = "A node's set has every element that it must know was added and not removed";
+const SHOWS_NO_REMOVED: &str = "A node's set has no element that it must know was removed";
+const SHOWS_ONLY_ADDED: &str = "A node's set has only elements whose addition has reached it";
 
 /// A message lists the elements of a set up to this size.
 const MAX_LISTED: usize = 6;
+
+/// The `happened` and the `expected` of a set that is wrong about this element. A name may be long, so it is given
+/// once.
+fn describe_wrong_set(node: NodeId, element: &str, is_shown: bool, why: &str) -> (String, String) {
+    if is_shown {
+        (
+            format!("{node} returned a set with {element:?}, which should not be there"),
+            format!("a set without it: {why}"),
+        )
+    } else {
+        (format!("{node} returned a set that is missing {element:?}"), format!("a set that contains it: {why}"))
+    }
+}
+
+/// The violation of a disk that is too large. How bytes are counted matters only if it is close to its limit.
+fn cite_bytes_if_close(violation: Violation, bytes: usize, allowed: usize) -> Violation {
+    if bytes <= 2 * allowed { violation.by_fine_print("Bytes") } else { violation }
+}
 
 /// The set that a node has shown, and what it had to show.
 struct ShownSet<'a> {
@@ -73,13 +91,12 @@ impl<'a> ShownSet<'a> {
         // After the time to agree, a missed addition or removal is a failure to converge. An invented element is not.
         let title = if self.is_last && title != SHOWS_ONLY_ADDED { AGREE } else { title };
         let Read { node, value, at, .. } = self.read;
-        let (with, not) = if value.0.contains(element) { ("with", "not ") } else { ("without", "") };
         let set = match value.0.len() {
             0..=MAX_LISTED => value.to_string(),
-            count => format!("a set of {count} elements {with} {}", Name(element)),
+            count => format!("a set of {count} elements"),
         };
-        let expected = format!("{} is {not}there: {why}", Name(element));
-        Violation::of(title, format!("{} {node} showed {set}", self.when), expected, set).at(*at)
+        let (happened, expected) = describe_wrong_set(*node, element, value.0.contains(element), &why);
+        Violation::of(title, format!("{} {happened}", self.when), expected, set).at(*at)
     }
 
     /// The set has all the elements that it must have, and none that it must not have.
@@ -90,7 +107,10 @@ impl<'a> ShownSet<'a> {
                     .violation(
                         SHOWS_ADDITIONS,
                         element,
-                        format!("{} added it at {} ms, and no removal knew of that", addition.node, addition.at_ms),
+                        format!(
+                            "{} added it at {} ms, and no removal knew of that addition",
+                            addition.node, addition.at_ms
+                        ),
                     )
                     .because(addition.at));
             }
@@ -110,7 +130,7 @@ impl<'a> ShownSet<'a> {
                         SHOWS_NO_REMOVED,
                         element,
                         format!(
-                            "every addition of it was removed, the last by {} at {} ms",
+                            "every addition of it was removed; the last removal was by {} at {} ms",
                             removal.node, removal.at_ms
                         ),
                     )
@@ -238,10 +258,10 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
             let violation = Violation::of(
                 ledger::DISK,
                 format!(
-                    "{bytes} bytes were on the disk of {node} {} s after {}, with at most {} in its set{}",
-                    idle_ms / 1000,
-                    plural(operations.known.changes.len() as u64, "change"),
+                    "{node}'s disk held {bytes} bytes for a set of at most {}, after {} and {} s of idle time{}",
                     plural(elements as u64, "element"),
+                    plural(operations.known.changes.len() as u64, "change"),
+                    idle_ms / 1000,
                     if removed == 0 { "; nothing had been removed" } else { "" }
                 ),
                 format!(
@@ -251,7 +271,8 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
                 ),
                 disk_use(bytes, elements, removed),
             );
-            return Err(history.missing(violation.by_fine_print("Bytes"), node, "its disk holds too much"));
+            let violation = cite_bytes_if_close(violation, bytes, allowed);
+            return Err(history.missing(violation, node, "its disk holds too much"));
         }
     }
     // The allowed space depends on the set that a node shows, and losing elements is no way to save space.
@@ -262,8 +283,8 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
 fn disk_use(bytes: usize, elements: usize, removals: usize) -> String {
     match bytes.checked_div(elements) {
         Some(each) if removals == 0 => format!(
-            "{bytes} bytes, or {each} for each element. Look for something that is stored more than once, \
-             such as an element's name with each of its tags"
+            "{bytes} bytes, or {each} per element. Is something stored more than once, such as the element's name \
+             with each tag?"
         ),
         _ => format!("{bytes} bytes"),
     }
@@ -271,7 +292,7 @@ fn disk_use(bytes: usize, elements: usize, removals: usize) -> String {
 
 /// Idle nodes send little.
 pub fn is_silent(history: &History, evidence: &mut Evidence) -> Verdict {
-    falls_silent(history, evidence).map_err(|violation| violation.by_fine_print("Counting messages"))
+    falls_silent(history, evidence)
 }
 
 /// In a play, no node shows an element that must be gone.

@@ -145,6 +145,14 @@ impl Workload for Syncing {
         Cow::Owned(Schedule::<Self> { setup, entries: schedule.entries.clone() })
     }
 
+    /// The "must" of a write's `Display` would read like the rule that was broken.
+    fn reworded(ask: &Ask) -> Option<String> {
+        match ask {
+            Ask::Write(key, entry) => Some(format!("is asked to write key {key} = {entry}")),
+            Ask::Backup(..) | Ask::Read => None,
+        }
+    }
+
     fn step(ask: &Ask, _: NodeId, history: &History<Self>) -> Step<Self> {
         let number = history.last_request(|request| Some(request.number())).unwrap_or(0) + 1;
         match *ask {

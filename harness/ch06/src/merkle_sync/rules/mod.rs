@@ -19,6 +19,7 @@ use super::contract::{AGREED_MS, Answer, DIFFERENCE_BYTES, HEADER_BYTES, IDLE_BY
 use super::contract::{MAX_RUN_MS, MAX_WRITES};
 use super::world::{READ, Syncing};
 use crate::luck;
+use crate::replicas::promises::ONE_RESPONSE;
 use tables::{Answers, Tables, deadline_clause, first_lacking, has_all};
 
 type History = processes::History<Syncing>;
@@ -70,8 +71,8 @@ pub fn answers_alone(history: &History, evidence: &mut Evidence) -> Verdict {
     for (index, requested, request) in history.requests() {
         let end = history.end_of(index, |answer| answer.number() == request.number());
         if end.is_none_or(|end| end.at_us > requested.at_us) {
-            let happened = format!("{} was asked `{request}` and did not answer at once", requested.node);
-            let violation = Violation::of(ALONE, happened, "one answer to each request, immediately", "none");
+            let happened = format!("{} did not respond to request `{request}` at once", requested.node);
+            let violation = Violation::of(ALONE, happened, ONE_RESPONSE, "no response");
             return Err(violation.at(requested.event));
         }
     }
@@ -152,7 +153,7 @@ fn all_learn_in_time(history: &History, backups: &[Table]) -> Verdict {
     let last = last_tables(history);
     // If each table has all entries of the next, in a circle, then all are equal.
     for ((observed, table), (other, theirs)) in last.iter().zip(last.iter().cycle().skip(1)) {
-        let source = || format!("was shown by {}, {}", other.node, deadline_clause());
+        let source = || format!("was in {}'s table, {}", other.node, deadline_clause());
         has_all(title_of_agreement(history), observed.node, table, theirs, source)
             .map_err(|violation| violation.because(other.event).at(observed.event))?;
     }
@@ -164,7 +165,7 @@ fn all_learn_in_time(history: &History, backups: &[Table]) -> Verdict {
 fn knows_all(history: &History, backups: &[Table], observed: &TimedFact<Syncing>, table: &Table) -> Verdict {
     for other in history.nodes().filter(|other| history.up[other.index()] && *other != observed.node) {
         has_all(title_of_agreement(history), observed.node, table, &backups[other.index()], || {
-            format!("is in the backup of {other}, {}", deadline_clause())
+            format!("is in {other}'s backup, {}", deadline_clause())
         })?;
     }
     for (index, requested, request) in history.requests() {
@@ -177,7 +178,7 @@ fn knows_all(history: &History, backups: &[Table], observed: &TimedFact<Syncing>
         let end = history.end_of(index, |answer| answer.number() == *number);
         if end.is_some_and(|end| matches!(end.fact, Fact::Told(_))) {
             let source =
-                || format!("was written at {} at {} ms, {}", requested.node, requested.at_ms(), deadline_clause());
+                || format!("was written to {} at {} ms, {}", requested.node, requested.at_ms(), deadline_clause());
             let wanted = Table::from([(*key, *entry)]);
             has_all(title_of_agreement(history), observed.node, table, &wanted, source)
                 .map_err(|violation| violation.because(requested.event))?;
@@ -212,6 +213,11 @@ fn cost(sends: &Sends) -> u64 {
     sends.bytes + sends.count * HEADER_BYTES
 }
 
+/// Quotes the fine print on bytes if these `count` messages would be within the limit without their headers.
+fn cite_headers(violation: Violation, bytes: u64, count: u64, max_bytes: u64) -> Violation {
+    if bytes <= max_bytes + count * HEADER_BYTES { violation.by_fine_print("Bytes") } else { violation }
+}
+
 /// In how many keys the backups differ.
 fn differing(backups: &[Table]) -> u64 {
     let mut keys = BTreeSet::new();
@@ -242,21 +248,25 @@ pub fn cheap_repair(history: &History, evidence: &mut Evidence) -> Verdict {
     let worst = pairs.into_iter().max_by_key(|(_, sent)| *sent).filter(|(_, (bytes, _))| *bytes > max_bytes);
     let Some(((one, other), (bytes, count))) = worst else { return converges_if_it_sends(history, evidence) };
     let happened = format!(
-        "{one} and {other} sent each other {bytes} bytes in {} in the {} s from {from_ms} ms on, for {} and backups \
-         that differed in {keys} of about {} keys",
-        plural(count, "message"),
+        "{one} and {other} exchanged {bytes} bytes in the {} s from {from_ms} ms on, after {}; the backups \
+         differed in {keys} of about {} keys",
         AGREED_MS / 1_000,
         plural(written, "write"),
         backups[0].len(),
     );
     let differences = plural(keys + written, "difference");
-    let expected = format!("at most {max_bytes} bytes: {REPAIR_BYTES} + {DIFFERENCE_BYTES} × {differences}");
+    let expected =
+        format!("at most {max_bytes} bytes, including headers: {REPAIR_BYTES} + {DIFFERENCE_BYTES} × {differences}");
     let theirs = repair().filter(|sends| [(one, other), (other, one)].contains(&(sends.from, sends.to)));
     let largest = theirs.max_by_key(|sends| cost(sends)).expect("these two have sent something");
     let peak = cost(largest);
     let at_ms = largest.at_us / 1_000;
-    let actual = format!("{bytes} bytes; the most at once were {peak}, from {} at {at_ms} ms", largest.from);
-    let violation = Violation::of(CHEAP_REPAIR, happened, expected, actual).by_fine_print("Bytes");
+    let actual = format!(
+        "{bytes} bytes in {}; the largest burst was {peak} bytes, from {} at {at_ms} ms",
+        plural(count, "message"),
+        largest.from
+    );
+    let violation = cite_headers(Violation::of(CHEAP_REPAIR, happened, expected, actual), bytes, count, max_bytes);
     let until_ms = history.run.end_ms.min(from_ms + AGREED_MS);
     Err(violation.with_remark_at_ms(until_ms, Lane::from(one), format!("{bytes} bytes were used")))
 }
@@ -276,14 +286,15 @@ pub fn say_little(history: &History, evidence: &mut Evidence) -> Verdict {
             let Sends { from, to, .. } = *sends;
             let from_ms = recent[0].at_us / 1_000;
             let until_ms = sends.at_us / 1_000;
+            let count: u64 = recent.iter().map(|sends| sends.count).sum();
             let happened = format!(
-                "{from} sent {to} {bytes} bytes in {} from {from_ms} ms to {until_ms} ms, although their tables had to \
-                 be equal since {due_ms} ms",
-                plural(recent.iter().map(|sends| sends.count).sum(), "message"),
+                "{from} sent {bytes} bytes to {to} between {from_ms} and {until_ms} ms, although their tables had to \
+                 be equal by {due_ms} ms"
             );
-            let expected = format!("at most {IDLE_BYTES} bytes in any {} s", AGREED_MS / 1_000);
+            let expected = format!("at most {IDLE_BYTES} bytes in any {} s, including headers", AGREED_MS / 1_000);
+            let actual = format!("{bytes} bytes in {}", plural(count, "message"));
             let violation =
-                Violation::of(SAY_LITTLE, happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes");
+                cite_headers(Violation::of(SAY_LITTLE, happened, expected, actual), bytes, count, IDLE_BYTES);
             return Err(violation.with_remark_at_ms(
                 sends.at_us.div_ceil(1_000),
                 Lane::from(from),

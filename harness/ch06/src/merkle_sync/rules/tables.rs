@@ -15,7 +15,7 @@ use harness::processes::{Fact, Monitor};
 use super::{ALONE, CONVERGE, NEVER_BACK, SHOWS};
 use crate::merkle_sync::contract::{AGREED_MS, Answer, Entry, Request, Table};
 use crate::merkle_sync::world::Syncing;
-use crate::replicas::promises::ANSWERS_FIT;
+use crate::replicas::promises::{ANSWERS_FIT, ONE_RESPONSE};
 
 /// An entry, or the lack of one, as text for a message.
 pub fn describe_entry(entry: Option<&Entry>) -> String {
@@ -41,7 +41,8 @@ pub fn has_all(
 ) -> Verdict {
     let Some((key, entry)) = first_lacking(table, wanted) else { return Ok(()) };
     let shown = describe_entry(table.get(&key));
-    let happened = format!("{node} showed {shown} for key {key}, although {entry} {}", source());
+    let found = if table.contains_key(&key) { "an outdated entry" } else { "no entry" };
+    let happened = format!("{node} returned {found} for key {key}, although {entry} {}", source());
     Err(Violation::of(title, happened, format!("{entry}, or a newer entry"), shown))
 }
 
@@ -76,9 +77,9 @@ impl Tables {
     /// Checks the table that a read has returned.
     fn may_show(&self, node: NodeId, table: &Table) -> Verdict {
         let backup = &self.backups[node.index()];
-        has_all(SHOWS, node, table, &self.done[node.index()], || "was written there and answered as done".to_owned())?;
+        has_all(SHOWS, node, table, &self.done[node.index()], || "had been written there and acknowledged".to_owned())?;
         if let Some(before) = &self.shown[node.index()] {
-            has_all(NEVER_BACK, node, table, before, || "was in a table that it had shown before".to_owned())?;
+            has_all(NEVER_BACK, node, table, before, || "was in a table that it had returned earlier".to_owned())?;
         }
         // A shortcut for large tables: the backup itself passes both checks below.
         if table == backup {
@@ -89,7 +90,7 @@ impl Tables {
             self.backups.iter().any(|backup| backup.get(&key) == Some(&entry)) || self.requested.contains(&(key, entry))
         };
         let Some((key, entry)) = table.iter().find(|(key, entry)| !is_real(**key, **entry)) else { return Ok(()) };
-        let happened = format!("{node} showed {entry} for key {key}, which is in no backup and was never written");
+        let happened = format!("{node} returned an entry for key {key} that is in no backup and was never written");
         Err(Violation::of(SHOWS, happened, "only entries from backups and writes", entry.to_string()))
     }
 }
@@ -121,7 +122,12 @@ impl Monitor<Syncing> for Tables {
     /// Each table has its own replica's backup and writes. So if all tables are equal, each has everything.
     fn settled(&self) -> Verdict {
         if self.shown.contains(&None) {
-            return Err(Violation::of(ALONE, "a replica has not shown its table", "a table from each replica", "none"));
+            return Err(Violation::of(
+                ALONE,
+                "a replica did not respond to the last read",
+                "a table from each replica",
+                "none",
+            ));
         }
         self.overdue()
     }
@@ -132,7 +138,7 @@ impl Monitor<Syncing> for Tables {
         let tables: Vec<_> = tables.filter_map(|(node, table)| Some((NodeId::new(node), table.as_ref()?))).collect();
         for (node, table) in &tables {
             for (other, theirs) in &tables {
-                has_all(CONVERGE, *node, table, theirs, || format!("was shown by {other}, {}", deadline_clause()))?;
+                has_all(CONVERGE, *node, table, theirs, || format!("was in {other}'s table, {}", deadline_clause()))?;
             }
         }
         Ok(())
@@ -155,8 +161,8 @@ impl Monitor<Syncing> for Answers {
             Fact::Told(answer) => {
                 let was_open = self.unanswered.remove(&(node, answer.number(), matches!(answer, Answer::Table { .. })));
                 if !was_open {
-                    let happened = format!("{node} answered `{answer}`, and no such request was waiting there");
-                    return Err(Violation::of(ANSWERS_FIT, happened, "one answer to each request", answer.to_string()));
+                    let happened = format!("{node}'s response matches no request that it had open");
+                    return Err(Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")));
                 }
             }
             Fact::Crashed => self.unanswered.retain(|(replica, ..)| *replica != node),

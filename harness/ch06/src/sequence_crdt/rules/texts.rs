@@ -14,7 +14,7 @@ use harness::processes::{Fact, Monitor, Seen};
 use super::super::contract::{AGREED_MS, Done, Edit, Request};
 use super::super::world::{Editing, first_difference, quote};
 use super::{AT_ONCE, IN_ORDER, NONE_LOST, NOT_MIXED, TOGETHER};
-use crate::replicas::promises::ANSWERS_FIT;
+use crate::replicas::promises::{ANSWERS_FIT, ONE_RESPONSE};
 
 /// The title of a sentence of the contract that has no check of its own.
 const ONLY_INSERTED: &str = "A text has only characters that were inserted, each at most once";
@@ -112,7 +112,8 @@ impl Texts {
                         let position = first_difference(&text, &editor.text);
                         let shown = quote(&text, position);
                         let right = quote(&editor.text, position);
-                        let happened = format!("{node} answered `{edit}`, and then showed {shown} instead of {right}");
+                        let happened =
+                            format!("{node} acknowledged `{edit}`, but then showed {shown} instead of {right}");
                         return Err(TextViolation::Plain(Box::new(Violation::of(AT_ONCE, happened, right, shown))));
                     }
                 }
@@ -134,13 +135,8 @@ impl Texts {
     fn answer(&mut self, node: NodeId, done: Done) -> Result<(), TextViolation> {
         let unanswered = &mut self.editor(node).unanswered;
         let Some(index) = unanswered.iter().position(|request| request.number == done.0) else {
-            let happened = format!("{node} answered `{done}`, and no such request was waiting there");
-            return Err(TextViolation::Plain(violation(
-                ANSWERS_FIT,
-                happened,
-                "one answer to each request",
-                done.to_string(),
-            )));
+            let happened = format!("{node}'s response matches no request that it had open");
+            return Err(TextViolation::Plain(violation(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{done}`"))));
         };
         let edit = unanswered.remove(index).edit;
         let text = self.edit(node, edit);
@@ -209,7 +205,8 @@ impl Texts {
         let position = before.iter().position(|it| it == lost).unwrap_or(0);
         let before = quote(before, position);
         let text = quote(text, position);
-        let happened = format!("{node} went from {before} to {text}, although no node was asked to delete {lost:?}");
+        let happened =
+            format!("{node}'s text went from {before} to {text}, although no node was asked to delete {lost:?}");
         Err(TextViolation::Showed(violation(NONE_LOST, happened, format!("a text with {lost:?}"), text), *lost))
     }
 
@@ -225,7 +222,7 @@ impl Texts {
         if !self.inserted.contains(&character) {
             return Err(TextViolation::Plain(wrong(
                 ONLY_INSERTED,
-                "is from no insertion that was answered or interrupted by a crash",
+                "comes from no insertion that was acknowledged or interrupted by a crash",
             )));
         }
         if !editor.ever_shown.insert(character) {
@@ -303,8 +300,13 @@ pub fn are_equal(texts: &[(NodeId, Vec<char>)]) -> Verdict {
     let second = quote(second, position);
     let agreed_s = AGREED_MS / 1_000;
     let happened =
-        format!("after {agreed_s} s without a request or a fault, {one} showed {first} and {other} showed {second}");
-    Err(Violation::of(TOGETHER, happened, "the same text at all nodes", format!("{first} and {second}")))
+        format!("after {agreed_s} s without a request or a fault, {one} and {other} still showed different texts");
+    Err(Violation::of(
+        TOGETHER,
+        happened,
+        "the same text at all nodes",
+        format!("{first} at {one}, but {second} at {other}"),
+    ))
 }
 
 /// The rule for texts, up to this level. It is settled when all texts are equal.

@@ -14,6 +14,7 @@ use super::super::contract::{AGREED_MS, EDIT_BYTES, IDLE_BYTES};
 use super::super::world::{Editing, quote};
 use super::texts::are_equal;
 use super::{AT_ONCE, CHEAP, TOGETHER};
+use crate::replicas::promises::ONE_RESPONSE;
 
 type History = processes::History<Editing>;
 
@@ -23,10 +24,8 @@ const AGREED_US: u64 = AGREED_MS * 1_000;
 pub fn answers_at_once(history: &History) -> Verdict {
     for (index, asked, request) in history.requests() {
         if history.end_of(index, |done| done.0 == request.number).is_none_or(|end| end.at_us > asked.at_us) {
-            let happened = format!("{} was asked `{request}` and gave no answer before its handler ended", asked.node);
-            return Err(
-                Violation::of(AT_ONCE, happened, "one answer to each request, immediately", "none").at(asked.event)
-            );
+            let happened = format!("{} did not respond to request `{request}` at once", asked.node);
+            return Err(Violation::of(AT_ONCE, happened, ONE_RESPONSE, "no response").at(asked.event));
         }
     }
     Ok(())
@@ -135,15 +134,15 @@ fn late_violation(
 ) -> Violation {
     let text = text_at(history, node, at_us);
     let shown = quote(&text, text.iter().position(|it| *it == character).unwrap_or(text.len()));
-    let (step, wanted, words) = match missed {
-        Missed::Insertion => ("appeared", "with", "still lacks"),
-        Missed::Deletion => ("disappeared", "without", "still shows"),
+    let (state, step, wanted, words) = match missed {
+        Missed::Insertion => ("lacked", "appeared in", "with", "still lacks"),
+        Missed::Deletion => ("showed", "disappeared from", "without", "still shows"),
     };
     let at_ms = at_us / 1_000;
     let agreed_s = AGREED_MS / 1_000;
     let happened = format!(
-        "{node} showed {shown} at {at_ms} ms, although {character:?} had {step} at {} at {} ms, and there had been \
-         {agreed_s} s without faults",
+        "{node} still {state} {character:?} at {at_ms} ms, after {agreed_s} s without faults, although it had {step} \
+         {}'s text at {} ms",
         first.node,
         first.at_ms(),
     );
@@ -179,16 +178,17 @@ pub fn costs_little(history: &History) -> Verdict {
                 let from_ms = first.at_us / 1_000;
                 let agreed_s = AGREED_MS / 1_000;
                 let happened = format!(
-                    "{from} sent {to} {bytes} bytes in the {agreed_s} s from {from_ms} ms on, with {} in that period \
-                     and the {agreed_s} s before",
+                    "{from} sent {bytes} bytes to {to} in the {agreed_s} s from {from_ms} ms on; clients made {} in \
+                     that period and the {agreed_s} s before it",
                     plural(requests, "request"),
                 );
                 let expected =
                     format!("at most {max_bytes} bytes: {IDLE_BYTES} + {EDIT_BYTES} × {}", plural(requests, "request"));
                 let within = sends[..end].iter().filter(|sends| sends.at_us >= first.at_us);
                 let messages = plural(within.map(|sends| sends.count).sum(), "message");
-                let violation = Violation::of(CHEAP, happened, expected, format!("{bytes} bytes in {messages}"))
-                    .by_fine_print("Bytes");
+                let violation = Violation::of(CHEAP, happened, expected, format!("{bytes} bytes in {messages}"));
+                // How messages are encoded matters only if they are close to the limit.
+                let violation = if bytes <= 2 * max_bytes { violation.by_fine_print("Bytes") } else { violation };
                 let last_ms = sends[end - 1].at_us.div_ceil(1_000);
                 let lane = Lane::from(from);
                 return Err(violation.with_remark_at_ms(last_ms, lane, format!("has sent {to} too much")));

@@ -27,16 +27,16 @@ pub const COMPACTED: &str = "logs_are_compared_beyond_what_was_cut";
 
 // The sentences of the contracts that have no check of their own.
 pub const TERMS_GROW: &str = "A node's term never goes down";
-pub const VOTE_STANDS: &str = "A vote stands as long as its term lasts";
+pub const VOTE_STANDS: &str = "A node never changes its vote within a term";
 pub const VOTE_IN_TERM: &str = "A node votes only for a candidate of its term";
-pub const OWN_VOTE: &str = "A leader has its own vote";
+pub const OWN_VOTE: &str = "A leader has voted for itself";
 pub const ONLY_APPENDED: &str = "A log holds only entries that were appended to it";
-pub const NOT_REMOVED: &str = "A node removes no entry that the leader of its term holds";
-pub const SNAPSHOTS_GROW: &str = "A snapshot is replaced only by one that goes further";
-pub const FROM_THE_LOG: &str = "A node applies only the commands of its log";
+pub const NOT_REMOVED: &str = "A node never removes an entry that the leader of its term holds";
+pub const SNAPSHOTS_GROW: &str = "A snapshot is replaced only by a newer one";
+pub const FROM_THE_LOG: &str = "A node applies only commands that are in its log";
 pub const ONLY_COMMITTED: &str = "No entry is applied before it is committed";
 pub const ONE_ANSWER: &str = "A node either appends a command or refuses it, at once";
-pub const LEADER_APPENDS: &str = "A leader appends the command that it is asked for";
+pub const LEADER_APPENDS: &str = "A leader appends each command that it receives";
 pub const NAMES_THE_LEADER: &str = "In a stable cluster, every node names the leader";
 pub const REFUSAL_STANDS: &str = "A node never appends a command that it has refused";
 pub const CATCHES_UP: &str = "A node that comes back catches up in time";

@@ -52,16 +52,16 @@ fn each_command_has_one_answer(history: &History<Consensus>) -> Verdict {
         // In the first and the last millisecond of its reign, a node may have had either role at the request.
         let leads = leaderships.iter().any(|it| it.node == node && it.from_ms < at_ms && it.lasts_at(at_ms + 1));
         let (title, happened) = match answers(history, index, command)[..] {
-            [Answer::Refused(_)] if leads => (names::LEADER_APPENDS, "refused it, although it led"),
+            [Answer::Refused(_)] if leads => (names::LEADER_APPENDS, "refused it, although it was the leader"),
             [_] => continue,
             [] => (names::ONE_ANSWER, "neither appended nor refused it"),
-            _ => (names::ONE_ANSWER, "answered more than once"),
+            _ => (names::ONE_ANSWER, "responded more than once (appending it counts as a response)"),
         };
-        let asked_for = format!("{node} was asked for {command} at {at_ms} ms, and {happened}");
+        let asked_for = format!("{node} received {command} at {at_ms} ms, and {happened}");
         let violation = Violation::of(
             title,
             asked_for,
-            "a leader appends it, any other node refuses it",
+            "the leader appends it, and any other node refuses it once",
             describe_nodes_at(history, at_ms),
         );
         return Err(violation.at(result_event(history, index, command)).because(asked.event));
@@ -88,16 +88,22 @@ fn cite(history: &History<Consensus>, violation: Violation, title: &str) -> Viol
     if history.check_message_limit().is_ok() { violation.by_fine_print(title) } else { violation }
 }
 
+/// The violation of a leader that did not stay. The fine print says that faults of a minority and many commands are no
+/// excuse, so it is quoted only if the run has a fault or a command.
+fn cite_excuses(history: &History<Consensus>, violation: Violation) -> Violation {
+    let is_idle = history.faults.is_empty() && commands(history).next().is_none();
+    if is_idle { violation } else { cite(history, violation, "A leader that stays") }
+}
+
 /// See [`judges::stays`].
 fn stays(history: &History<Consensus>, first: &Reign, from_ms: u64) -> Verdict {
-    judges::stays(history, first, from_ms).map_err(|violation| violation.by_fine_print("A leader that stays"))
+    judges::stays(history, first, from_ms).map_err(|violation| cite_excuses(history, violation))
 }
 
 /// A leader is elected in time, and stays.
 pub fn leads_and_stays(history: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let is_elected = || reigns(history).first().is_some_and(|first| first.from_ms <= ELECTION_MS);
-    elected_and_stays(history, evidence)
-        .map_err(|it| if is_elected() { cite(history, it, "A leader that stays") } else { it })
+    elected_and_stays(history, evidence).map_err(|it| if is_elected() { cite_excuses(history, it) } else { it })
 }
 
 /// Some node leads within [`ELECTION_MS`] of the time from which a majority can communicate.
@@ -108,7 +114,7 @@ fn leads_in_time(history: &History<Consensus>, leaderships: &[Reign], stable_fro
     if history.run.end_ms < by_ms || leaderships.iter().any(is_in_time) {
         return Ok(());
     }
-    let happened = format!("a majority could communicate from {stable_from_ms} ms on, and nobody led in time");
+    let happened = format!("a majority could communicate from {stable_from_ms} ms on, but elected no leader in time");
     let violation =
         Violation::of(names::STAYS, happened, format!("a leader by {by_ms} ms"), describe_nodes_at(history, by_ms));
     Err(violation.with_remark_at_ms(by_ms, Lane::WORLD, "nobody leads"))

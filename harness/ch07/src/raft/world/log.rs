@@ -157,9 +157,11 @@ impl fmt::Display for LogSummary {
                 out.write_str("log ")?;
                 write_entries(out, entries.iter().copied())
             }
-            LogSummary::Long { last, entry } => write!(out, "{last} entries to {entry}"),
-            LogSummary::AfterSnapshot { cut, last, term } => write!(out, "snapshot to {cut}, log to {last}/{term}"),
-            LogSummary::OnlySnapshot { cut, term } => write!(out, "snapshot to {cut}/{term}"),
+            LogSummary::Long { last, entry } => write!(out, "{last} entries up to {entry}"),
+            LogSummary::AfterSnapshot { cut, last, term } => {
+                write!(out, "snapshot up to {cut}, log up to {last}/{term}")
+            }
+            LogSummary::OnlySnapshot { cut, term } => write!(out, "snapshot up to {cut}/{term}"),
         }
     }
 }
@@ -179,9 +181,9 @@ mod tests {
         let cases = [
             (log((0, 0), &[]), "log []"),
             (changed, "log [c7/2 {n1 n2}/2]"),
-            (log((0, 0), &[7, 8, 9]), "3 entries to c9/2"),
-            (log((4, 1), &[7]), "snapshot to 4, log to 5/2"),
-            (log((4, 1), &[]), "snapshot to 4/1"),
+            (log((0, 0), &[7, 8, 9]), "3 entries up to c9/2"),
+            (log((4, 1), &[7]), "snapshot up to 4, log up to 5/2"),
+            (log((4, 1), &[]), "snapshot up to 4/1"),
         ];
         for (log, words) in cases {
             assert_eq!(log.summary().to_string(), words);

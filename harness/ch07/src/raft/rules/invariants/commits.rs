@@ -52,7 +52,7 @@ impl Invariants {
         let voters = self.counted_by(step);
         let node = step.node;
         let enough = voters.enough();
-        let held_by = list_in_words(&holders);
+        let held_by = if holders.is_empty() { "no node".to_owned() } else { list_in_words(&holders) };
         let applied = applied_in_words(node, index, command);
         let is_old_entry_at_leader = step.view.role == Role::Leader && entry.term < step.view.term;
         // The two invariants split the cases, so that each mistake fails its own check: `Majority` if too few nodes
@@ -60,20 +60,20 @@ impl Invariants {
         match invariant {
             Invariant::Majority if !voters.have_majority(&holders) => Err(Violation::of(
                 names::MAJORITY,
-                format!("{applied} and no majority holds that entry, {entry}"),
-                format!("{enough} hold it, or an entry after it"),
+                format!("{applied} but no majority holds that entry ({entry})"),
+                format!("at least {enough} hold it, or an entry after it"),
                 format!("it is held by {held_by}; {node} is a {} in term {}", step.view.role, step.view.term),
             )),
             Invariant::Committed if voters.have_majority(&holders) => Err(Violation::of(
                 if is_old_entry_at_leader { names::COMMITTED } else { names::ONLY_COMMITTED },
-                format!("{applied} and that entry, {entry}, could still be lost"),
+                format!("{applied} but that entry ({entry}) is not committed and could still be overwritten"),
                 format!(
-                    "{enough} held it while in its term, {}, or held a later entry while in that entry's term",
+                    "at least {enough} held it during its own term ({}), or a later entry during that entry's term",
                     entry.term
                 ),
                 format!(
-                    "{held_by} hold it, but no majority in that way; {node} is a {} in term {}",
-                    step.view.role, step.view.term
+                    "it is held by {held_by}, but no majority held it during term {}; {node} is a {} in term {}",
+                    entry.term, step.view.role, step.view.term
                 ),
             )),
             _ => Ok(()),
@@ -89,9 +89,9 @@ impl Invariants {
         let first = first(index);
         Err(Violation::of(
             names::ONE_COMMAND,
-            format!("{} where {first} had been applied before", applied_in_words(node, *index, *command)),
-            format!("{first} at index {index}, at every node for all time"),
-            format!("{first}, and then {command} at {node}"),
+            format!("{} but {first} had already been applied there", applied_in_words(node, *index, *command)),
+            format!("{first}: every node must apply the same command at index {index}"),
+            command.to_string(),
         ))
     }
 }

@@ -20,8 +20,8 @@ impl Invariants {
         let Some(candidate) = vote.filter(too_early) else { return Ok(()) };
         Err(Violation::of(
             names::VOTE_IN_TERM,
-            format!("{node} says in term {term} that it has voted for {candidate}, which is in an earlier term"),
-            format!("its vote of term {term}, if it has given one"),
+            format!("{node} reports a vote for {candidate} in term {term}, but {candidate} is in an earlier term"),
+            format!("no vote, or one that it has cast in term {term}: a vote from an earlier term does not carry over"),
             format!("{candidate} was last seen in term {}", self.nodes[candidate.index()].view.term),
         ))
     }
@@ -42,13 +42,13 @@ impl Invariants {
         }
         let counted = self.nodes_where(|index, _| is_for_it(index) && voters.contains(NodeId::new(index)));
         let (title, votes) = match voters.have_majority(&all) {
-            true => (names::OWN_VOTE, "without its own vote".to_owned()),
-            false => (names::VOTES, format!("with {} of {} votes", counted.len(), voters.nodes().len())),
+            true => (names::OWN_VOTE, "without voting for itself".to_owned()),
+            false => (names::VOTES, format!("with only {} of {} votes", counted.len(), voters.nodes().len())),
         };
         Err(Violation::of(
             title,
-            format!("{node} leads in term {term} {votes}"),
-            format!("the votes of {} in term {term}, including its own", voters.enough()),
+            format!("{node} became the leader of term {term} {votes}"),
+            format!("votes from at least {} in term {term}, including its own", voters.enough()),
             format!("the votes seen in that term: {}", self.votes_in(*term)),
         ))
     }
@@ -67,9 +67,9 @@ impl Invariants {
         match &self.terms[term].leader {
             Some(LeaderRecord { node: other, .. }) if other != node && step.is_elected() => Err(Violation::of(
                 names::ONE_LEADER,
-                format!("{node} leads in term {term}, in which {other} was elected before"),
-                format!("one leader in term {term}"),
-                format!("two, {other} and {node}; the votes seen in that term: {}", self.votes_in(*term)),
+                format!("{node} became the leader of term {term}, but {other} had already been elected in that term"),
+                format!("at most one leader in term {term}"),
+                format!("two leaders; the votes seen in that term: {}", self.votes_in(*term)),
             )),
             _ => Ok(()),
         }
@@ -89,12 +89,16 @@ impl Invariants {
         let Some((index, entry)) = missing else { return Ok(()) };
         Err(Violation::of(
             names::COMPLETE,
-            format!("{node} leads in term {} without {entry} at index {index}, which was applied before", view.term),
             format!(
-                "a log with {entry} at index {index}: no candidate is elected if its log is less up to date than a \
-                 voter's"
+                "{node} became the leader of term {}, but lacks the entry {entry} at index {index}, which had already \
+                 been applied",
+                view.term
             ),
-            format!("the log {}", view.log),
+            format!(
+                "a log with {entry} at index {index}: a voter must refuse a candidate whose log is less up to date \
+                 than its own"
+            ),
+            format!("its log is {}", view.log),
         ))
     }
 }

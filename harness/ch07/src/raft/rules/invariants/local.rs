@@ -14,24 +14,21 @@ pub(super) fn keeps_term_and_vote(Step { node, before, view, .. }: &Step<'_>) ->
     if view.term < old.term {
         return Err(Violation::of(
             title(names::TERMS_GROW),
-            format!("{node} was in term {}, and {when} it is in term {}", old.term, view.term),
-            format!("term {} or a later one: a node that forgets its term may vote in it once more", old.term),
-            format!("term {} after term {}", view.term, old.term),
+            format!("{node} was in term {}, but {when} it is back in term {}", old.term, view.term),
+            format!("term {} or later: a node that forgets a term could vote in it twice", old.term),
+            format!("term {}", view.term),
         ));
     }
     if view.term > old.term || old.vote.is_none() || view.vote == old.vote {
         return Ok(());
     }
-    let first = describe_vote(old.vote);
-    let then = describe_vote(view.vote);
+    let first = describe_vote(*node, old.vote);
+    let then = describe_vote(*node, view.vote);
     Err(Violation::of(
         title(names::VOTE_STANDS),
-        format!("{node} had voted for {first} in term {}, and {when} its vote is {then}", view.term),
-        format!(
-            "the vote for {first} stands as long as term {} lasts: a second vote could elect a second leader",
-            view.term
-        ),
-        format!("as a {} its vote was {first}; as a {} it is {then}", old.role, view.role),
+        format!("{node} cast {first} in term {}, but {when} it reports {then}", view.term),
+        format!("the same vote for the rest of term {}: a second vote could elect a second leader", view.term),
+        format!("{first} as a {}, then {then} as a {}", old.role, view.role),
     ))
 }
 
@@ -45,13 +42,13 @@ pub(super) fn keeps_its_log(
     }
     let (title, what) = if *old == View::UNBORN {
         // The node had never left its initial state. This may be its first boot, so the message mentions no crash.
-        (names::ONLY_APPENDED, "booted with a log that is not empty, although it had appended nothing")
+        (names::ONLY_APPENDED, "booted with a non-empty log, although it had never appended anything")
     } else if view.log.cut == old.log.cut && view.log.entries.starts_with(&old.log.entries) {
-        (names::MEMORY, "crashed between two handlers and came back with more entries than it had then")
+        (names::MEMORY, "crashed between two handlers, and restarted with more entries than it had before")
     } else if view.log.last() < old.log.last() {
-        (names::MEMORY, "crashed between two handlers and lost a part of its log")
+        (names::MEMORY, "crashed between two handlers, and lost part of its log")
     } else {
-        (names::MEMORY, "crashed between two handlers and came back with another log")
+        (names::MEMORY, "crashed between two handlers, and restarted with a different log")
     };
     // Only the end of a long log is shown, so the message names the first difference.
     let differs = |index: &Index| old.log.entry(*index) != view.log.entry(*index);
@@ -66,34 +63,39 @@ pub(super) fn keeps_its_log(
     ))
 }
 
-fn describe_vote(vote: Option<NodeId>) -> String {
-    vote.map_or("nobody".to_owned(), |node| node.to_string())
+fn describe_vote(voter: NodeId, vote: Option<NodeId>) -> String {
+    match vote {
+        None => "no vote".to_owned(),
+        Some(candidate) if candidate == voter => "a vote for itself".to_owned(),
+        Some(candidate) => format!("a vote for {candidate}"),
+    }
 }
 
 /// After each boot, a node applies the commands of its log once each, in order.
 pub(super) fn applies_in_order(step: &Step<'_>) -> Verdict {
     let Step { node, before, view, .. } = step;
-    let expected = "each command of the log once, in order, from index 1 on after each boot";
+    let expected = "it applies each command in its log once, in order, starting from index 1 after each boot";
     let mut last = before.applied;
     for (index, command) in &before.newly_applied {
         // Only blank entries may be skipped, since they are never applied.
         let is_due = |index: &Index| view.log.entry(*index).is_none_or(|entry| entry.command.is_some());
-        let violation = if *index <= last {
-            Some((names::ORDER, format!("after index {last}"), format!("index {index} after index {last}")))
+        let violation = if *index == 0 {
+            Some((names::ORDER, "but log indices start at 1".to_owned()))
+        } else if *index <= last {
+            Some((names::ORDER, format!("but had already applied index {last}")))
         } else if let Some(left_out) = (last + 1..*index).find(is_due) {
-            let problem = format!("and had not applied index {left_out} since its boot");
-            Some((names::ORDER, problem, format!("the last index applied before was {last}")))
+            Some((names::ORDER, format!("but had not applied index {left_out} since it booted")))
         } else if view.log.entry(*index).is_none_or(|entry| entry.command != Some(*command)) {
-            let problem = "and its log says something else".to_owned();
-            Some((names::FROM_THE_LOG, problem, "a command that is not there".to_owned()))
+            Some((names::FROM_THE_LOG, "but its log does not have that command there".to_owned()))
         } else {
             let first = view.log.index_of(*command).filter(|first| first < index);
-            first
-                .map(|first| (names::ORDER, format!("and had applied it at index {first}"), format!("{command} twice")))
+            first.map(|first| (names::ORDER, format!("but had already applied it at index {first}")))
         };
-        if let Some((title, problem, actual)) = violation {
+        if let Some((title, problem)) = violation {
             let happened = format!("{} {problem}", applied_in_words(*node, *index, *command));
-            return Err(Violation::of(title, happened, expected, format!("{actual}; its log is {}", view.log)));
+            let applied = if last == 0 { "nothing".to_owned() } else { format!("up to index {last}") };
+            let actual = format!("it had applied {applied} since it booted; its log is {}", view.log);
+            return Err(Violation::of(title, happened, expected, actual));
         }
         last = *index;
     }

@@ -42,12 +42,12 @@ impl Invariants {
             return Err(Violation::of(
                 names::SNAPSHOTS_GROW,
                 format!(
-                    "{node} had a snapshot up to index {}, and went back to one up to index {}",
+                    "{node}'s snapshot went back from index {} to index {}",
                     old.snapshot_index(),
                     log.snapshot_index()
                 ),
-                "a snapshot is replaced only by one that goes further",
-                format!("{old} before, {log} now"),
+                format!("a snapshot up to index {} or later", old.snapshot_index()),
+                format!("its log was {old}, and is now {log}"),
             ));
         }
         let Some(LeaderRecord { node: leader, log: leader_log, .. }) = &self.terms[term].leader else { return Ok(()) };
@@ -64,12 +64,12 @@ impl Invariants {
         Err(Violation::of(
             names::NOT_REMOVED,
             format!(
-                "{node} removed {} at index {} from its log, which the leader of its term {term}, {leader}, holds too",
+                "{node} removed the entry {} at index {}, although {leader}, the leader of term {term}, holds it too",
                 old_entries[index],
                 from + index as Index + 1,
             ),
-            format!("{old} stays: only what contradicts the leader of the term is removed"),
-            format!("{node} has {log}; {leader} has {leader_log}"),
+            format!("only entries that conflict with the leader's log are removed; {node} had {old}"),
+            format!("{node} now has {log}; {leader} has {leader_log}"),
         ))
     }
 
@@ -83,11 +83,12 @@ impl Invariants {
             return Err(Violation::of(
                 names::COMPACTED,
                 format!(
-                    "{node} has a snapshot whose last entry is of term {}, followed by {first}, which is older",
+                    "{node}'s snapshot ends in term {}, but the next entry, {first}, is from an earlier term",
                     log.snapshot_term()
                 ),
-                "terms never go down in a log: a snapshot has its last entry's term, and conflicting entries go",
-                format!("the log {log}"),
+                "terms never decrease in a log: a snapshot has its last entry's term, and conflicting \
+                 entries are dropped",
+                format!("its log is {log}"),
             ));
         }
         // The log must also agree with its own state before this step: an entry is not the same if the entries before
@@ -104,16 +105,16 @@ impl Invariants {
             return Ok(());
         };
         let happened = match (other == *node, last == position) {
-            (true, true) => format!("{node} has a different entry of the same term at index {position} than before"),
+            (true, true) => format!("{node} replaced its entry at index {position} with another of the same term"),
             (true, false) => {
                 format!("{node} kept its entry at index {last}, but its entry at index {position} has changed")
             }
             (false, true) => {
-                format!("{node} and {other} hold two entries of the same term at index {position}, and they differ")
+                format!("{node} and {other} have different entries with the same term at index {position}")
             }
             (false, false) => format!(
-                "{node} and {other} hold the same entry at index {last}, but different entries before it, at index \
-                 {position}"
+                "{node} and {other} have entries with the same term at index {last}, but their logs differ earlier, at \
+                 index {position}"
             ),
         };
         Err(Violation::of(
@@ -123,7 +124,7 @@ impl Invariants {
                 names::MATCHING
             },
             happened,
-            "logs with an entry of the same term at the same index are the same up to there",
+            "if two logs have an entry with the same index and term, they are identical up to that index",
             format!("{node} has {log}; {other} {} {theirs}", if other == *node { "had" } else { "has" }),
         ))
     }

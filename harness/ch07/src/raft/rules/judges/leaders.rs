@@ -44,15 +44,15 @@ pub fn another_leads<X: Elected>(history: &History<X>, evidence: &mut Evidence) 
         if history.run.end_ms < by_ms || elected_ms.is_some_and(|at_ms| at_ms <= by_ms) {
             continue;
         }
-        let old = format!("{node}, which led in term {} and was lost at {lost_ms} ms", leadership.term);
+        let old = format!("{node}, the leader of term {}, was lost at {lost_ms} ms", leadership.term);
         let happened = match elected {
-            Some(next) => format!("{} was elected only at {} ms, in place of {old}", next.node, next.from_ms),
-            None => format!("no new leader took the place of {old}"),
+            Some(next) => format!("{} was elected too late, at {} ms, after {old}", next.node, next.from_ms),
+            None => format!("no new leader took over after {old}"),
         };
         let violation = Violation::of(
             names::NEW_LEADER,
             happened,
-            format!("another leader by {by_ms} ms: a majority can communicate for {ELECTION_MS} ms before that"),
+            format!("a new leader by {by_ms} ms, when a majority had been able to communicate for {ELECTION_MS} ms"),
             describe_nodes(history),
         );
         // If the election was only late, no leader is missing at the end.
@@ -66,8 +66,8 @@ pub fn another_leads<X: Elected>(history: &History<X>, evidence: &mut Evidence) 
     if !leaderships.iter().any(|leadership| leadership.until_ms.is_none() && !is_lost(&leadership.node)) {
         let violation = Violation::of(
             names::STAYS,
-            "a majority is up and can communicate, and none of its nodes leads at the end of the run",
-            "a leader that stays",
+            "a majority is up and can communicate, but has no leader at the end of the run",
+            "a stable leader",
             describe_nodes(history),
         );
         return Err(no_leader(history, violation));
@@ -115,7 +115,7 @@ pub fn elected_and_stays<X: Elected>(history: &History<X>, evidence: &mut Eviden
     let Some(first) = leaderships.first().filter(|first| first.from_ms <= ELECTION_MS) else {
         let violation = Violation::of(
             names::STAYS,
-            format!("a majority is up, messages arrive, and {ELECTION_MS} ms after the start nobody leads"),
+            format!("no leader was elected in the first {ELECTION_MS} ms, although a majority could communicate"),
             format!("a leader by {ELECTION_MS} ms"),
             describe_nodes_at(history, ELECTION_MS),
         );
@@ -169,7 +169,7 @@ pub fn stays<X: Elected>(history: &History<X>, first: &Reign, from_ms: u64) -> V
     let violation = Violation::of(
         names::STAYS,
         format!("{node} stopped leading in term {term} at {until_ms} ms, and no node was elected in a later term"),
-        "a leader that stays",
+        "a stable leader",
         describe_nodes(history),
     );
     let end =
@@ -189,8 +189,9 @@ fn describe_last_contact<X: Elected>(
     let last = highest(leaderships.iter().filter(|leadership| leadership.event < entered.event));
     let Some(Reign { node: leader, term, .. }) = last else { return format!("{node} is a {role}") };
     let sent = history.sends.iter().rfind(|sent| (sent.from, sent.to) == (*leader, node) && sent.at_us < at_us);
-    let when =
-        sent.map_or_else(String::new, |it| format!(", and last sent to it {} ms before", (at_us - it.at_us) / 1_000));
+    let when = sent.map_or_else(String::new, |it| {
+        format!(", and last sent it a message {} ms earlier", (at_us - it.at_us) / 1_000)
+    });
     format!("{node} is a {role}; {leader} was the leader of term {term}{when}")
 }
 
@@ -223,10 +224,11 @@ pub fn steps_down<X: Elected>(history: &History<X>, evidence: &mut Evidence) -> 
             return Err(Violation::of(
                 names::STEPS_DOWN,
                 format!(
-                    "{node} could reach the others again at {} ms and still leads in term {}",
+                    "{node} could reach the others again at {} ms, but {STEP_DOWN_MS} ms later it still acted as the \
+                     leader of term {}",
                     span.until_ms, leadership.term
                 ),
-                format!("it steps down by {by_ms} ms: a message of a later term ends every role of an earlier term"),
+                format!("it steps down by {by_ms} ms: a leader must do so when it sees a later term"),
                 describe_nodes_at(history, by_ms),
             )
             .with_remark_at_ms(by_ms, lane(node), "still leads")

@@ -54,7 +54,7 @@ pub fn applied_in_time<X: Elected>(
             X::APPLIES,
             format!("{late} {did}, although {node} appended it as the leader at {at_ms} ms"),
             format!("every {} applies it within {bound_ms} ms, by {by_ms} ms", X::KEEPER),
-            format!("{in_time} of {} did; {}", applied.len(), describe_nodes_at(history, by_ms)),
+            format!("{in_time} of {} did so in time; {}", applied.len(), describe_nodes_at(history, by_ms)),
         );
         let violation = violation.with_remark_at_ms(by_ms, lane(late), format!("has not applied {command}"));
         return Err(violation.because(request.event));
@@ -91,7 +91,7 @@ pub fn recovers<X: Elected>(
     let violation = Violation::of(
         if history.faults.is_empty() { names::ALL_PROGRESS } else { names::RECOVERS },
         format!("{late}, although {}", history.calm_in_words(heal_ms)),
-        format!("by {by_ms} ms every {} applies a command that is asked for from {heal_ms} ms on", X::KEEPER),
+        format!("by {by_ms} ms, every {} applies a command that was submitted at {heal_ms} ms or later", X::KEEPER),
         describe_nodes_at(history, shown_ms),
     );
     Err(violation.with_remark_at_ms(shown_ms, lane, "has applied nothing new"))
@@ -127,18 +127,19 @@ pub fn catches_up_in_time<X: Elected>(history: &History<X>, evidence: &mut Evide
     // A node that is too slow needs a different hint than a node that is stuck.
     let is_stuck = missed.iter().any(|command| !applied_by(*node, command, history.run.end_ms));
     let hint = if is_stuck {
-        format!("by {} ms it has not applied them either, so it is stuck or far too slow", history.run.end_ms)
+        format!("it had not caught up by {} ms either, so it is stuck or far too slow", history.run.end_ms)
     } else {
-        "a round trip takes up to 20 ms, so each one has to mend many entries".to_owned()
+        "a round trip takes up to 20 ms, so each one has to repair many entries".to_owned()
     };
     let violation = Violation::of(
         if missed.len() >= MANY_COMMANDS { X::REPAIRED } else { names::CATCHES_UP },
         format!(
-            "{node} reached its leader, {}, at {reached_ms} ms, and {MEND_MS} ms later it had not applied {lacking} of the {} commands that it had missed",
+            "{node} could reach the leader, {}, at {reached_ms} ms, but {MEND_MS} ms later it still had not applied \
+             {lacking} of the {} commands that it had missed",
             leader.node,
             missed.len()
         ),
-        format!("all of them by {by_ms} ms; {hint}"),
+        format!("it applies all of them by {by_ms} ms; {hint}"),
         describe_nodes_at(history, by_ms),
     );
     Err(violation.with_remark_at_ms(by_ms, lane(*node), "still lacks commands"))

@@ -15,6 +15,9 @@ use crate::raft::names;
 use crate::raft::reigns::{Answer, Change, answers, changes, describe_nodes, last_trouble_ms, reigns, result_event};
 use crate::raft::world::{Elected, commands, leader};
 
+/// What is expected of a node that has refused a command.
+const NEVER_APPENDED: &str = "it never appends that command: the client may have taken it to another node";
+
 /// A leader appends a command at once. Any other node refuses it, and names the leader if the cluster is stable.
 pub fn takes_or_names_the_leader<X: Elected>(history: &History<X>, evidence: &mut Evidence) -> Verdict {
     check_basics(history, evidence)?;
@@ -47,15 +50,15 @@ pub fn takes_or_names_the_leader<X: Elected>(history: &History<X>, evidence: &mu
             let result =
                 if result.is_empty() { "neither an entry nor a refusal".to_owned() } else { result.join(", and ") };
             let who = match leader {
-                Some(leader) if leader == node => "it led".to_owned(),
-                Some(leader) => format!("{leader} led"),
-                None => "nobody led".to_owned(),
+                Some(leader) if leader == node => "it was the leader".to_owned(),
+                Some(leader) => format!("{leader} was the leader"),
+                None => "there was no leader".to_owned(),
             };
             let view = history.view(node, index).map(X::raft);
             let role = view.map_or_else(String::new, |view| format!(", from a {} in term {}", view.role, view.term));
             return Err(Violation::of(
                 broken_by(&answers, leadership.is_some()),
-                format!("{node} was asked for {command} at {at_ms} ms, when {who}, and the result was {result}"),
+                format!("{node} received {command} at {at_ms} ms, while {who}, and {}", describe_handling(&answers)),
                 expected,
                 result + &role,
             )
@@ -65,8 +68,8 @@ pub fn takes_or_names_the_leader<X: Elected>(history: &History<X>, evidence: &mu
         if let Some(later) = appended.get(&(node, command)).filter(|_| answers != [Answer::Appended]) {
             return Err(Violation::of(
                 names::REFUSAL_STANDS,
-                format!("{node} refused {command} at {at_ms} ms, and appended it later, when it led"),
-                "a node never appends a command that it has refused: the client has gone elsewhere",
+                format!("{node} refused {command} at {at_ms} ms, but appended it later as the leader"),
+                NEVER_APPENDED,
                 describe_nodes(history),
             )
             .at(*later)
@@ -107,9 +110,9 @@ pub fn refusals_stand<X: Elected>(history: &History<X>, _: &mut Evidence) -> Ver
         let own = new.iter().rev().take_while(|entry| entry.term == view.term);
         let with_refusal = |command| Some((command, *refused.get(&(observed.node, command))?));
         if let Some((command, refusal)) = own.filter_map(|entry| entry.command).find_map(with_refusal) {
-            let happened = format!("{} refused {command}, and appended it when it led", observed.node);
-            let expected = "a node never appends a command that it has refused: the client has gone elsewhere";
-            return Err(Violation::of(names::REFUSAL_STANDS, happened, expected, format!("its log is {}", view.log))
+            let happened = format!("{} refused {command}, but appended it as the leader", observed.node);
+            let actual = format!("its log is {}", view.log);
+            return Err(Violation::of(names::REFUSAL_STANDS, happened, NEVER_APPENDED, actual)
                 .at(observed.event)
                 .because(refusal));
         }
@@ -129,6 +132,18 @@ fn appended<X: Elected>(history: &History<X>) -> BTreeMap<(NodeId, Command), Eve
         }
     }
     appended
+}
+
+/// What a node did with a command, as the end of a sentence about both.
+fn describe_handling(answers: &[Answer]) -> String {
+    match answers {
+        [] => "neither appended nor refused it".to_owned(),
+        [Answer::Appended] => "appended it".to_owned(),
+        [Answer::Refused(None)] => "refused it without naming a leader".to_owned(),
+        [Answer::Refused(Some(leader))] => format!("refused it, naming {leader} as the leader"),
+        _ if answers.contains(&Answer::Appended) => "both appended and refused it".to_owned(),
+        _ => "refused it more than once".to_owned(),
+    }
 }
 
 fn in_words(answer: &Answer) -> String {

@@ -298,9 +298,10 @@ impl Director<'_> {
         Violation::of(
             names::PROGRESS,
             format!(
-                "{node} had applied nothing new by {now_ms} ms, although {all} could communicate from {stable_from_ms} ms on"
+                "{node} had applied no new command by {now_ms} ms, although {all} could communicate from \
+                 {stable_from_ms} ms on"
             ),
-            format!("a leader by {} ms, whose commands they all apply", stable_from_ms + ELECTION_MS),
+            format!("they elect a leader by {} ms, and all apply its commands", stable_from_ms + ELECTION_MS),
             group.iter().map(describe).collect::<Vec<_>>().join("; "),
         )
         .with_remark_at_us(self.world.now_us(), Lane::from(node), "has applied nothing new")

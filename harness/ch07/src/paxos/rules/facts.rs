@@ -27,8 +27,8 @@ impl Monitor<Deciding> for Agreement {
             first if first == *value => Ok(()),
             first => Err(Violation::of(
                 AGREEMENT,
-                format!("{node} decided {value} although {first} had been decided"),
-                "one decision for all nodes, forever",
+                format!("{node} decided {value}, although {first} had already been decided"),
+                "all nodes decide the same value, and it never changes",
                 format!("{first}, and then {value}"),
             )),
         }
@@ -46,7 +46,7 @@ impl Monitor<Deciding> for Agreement {
         let [(first, first_event), .., (last, _)] = &decisions[..] else { return violation };
         let requests = history.iter().filter(|observed| matches!(observed.fact, Fact::Asked(_))).count();
         let promise = Some(if requests > 1 { AGREEMENT } else { ONE_VALUE });
-        Violation { happened: format!("{first}, and {last}"), promise, ..violation }.because(*first_event)
+        Violation { happened: format!("{first}, but {last}"), promise, ..violation }.because(*first_event)
     }
 }
 
@@ -62,11 +62,11 @@ impl Monitor<Deciding> for Validity {
             Fact::Asked(Propose(value)) => drop(self.proposed.insert(*value)),
             Fact::Told(Decided(value)) if !self.proposed.contains(value) => {
                 let values: Vec<String> = self.proposed.iter().map(Value::to_string).collect();
-                let values = if values.is_empty() { "nothing yet".to_owned() } else { values.join(" or ") };
+                let values = if values.is_empty() { "none so far".to_owned() } else { values.join(" or ") };
                 return Err(Violation::of(
                     VALIDITY,
                     format!("{node} decided {value}, which nobody had been asked to propose"),
-                    format!("a decision for a value that some node had been asked for: {values}"),
+                    format!("a value that some node had been asked to propose ({values})"),
                     value.to_string(),
                 ));
             }
@@ -101,9 +101,9 @@ impl Monitor<Deciding> for AllDecide {
         self.silent.first().map_or(Ok(()), |node| {
             Err(Violation::of(
                 LEARNING,
-                format!("{node} has output no decision, {DECISION_MS} ms after the last request"),
+                format!("{node} had still not output a decision {DECISION_MS} ms after the last request"),
                 format!("every node that is up outputs the decision within {DECISION_MS} ms"),
-                "none",
+                "no decision",
             ))
         })
     }

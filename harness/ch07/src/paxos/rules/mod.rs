@@ -83,9 +83,11 @@ fn majority_needed(history: &History) -> Verdict {
             let names = list_in_words(half);
             return Err(Violation::of(
                 MINORITY,
-                format!("{node} decided {value} at {at_ms} ms, when {names} had never reached any of the others"),
+                format!(
+                    "{node} decided {value} at {at_ms} ms, although its group ({names}) had been cut off from the start"
+                ),
                 format!("no decision in a group that has fewer than {} of the {nodes} nodes", nodes / 2 + 1),
-                format!("{value} at {at_ms} ms, with {} of {nodes}", half.len()),
+                format!("a decision in a group of {}", half.len()),
             )
             .at(observed.event));
         }
@@ -117,7 +119,7 @@ fn answered_in_time(history: &History, stable_ms: u64, evidence: &mut Evidence) 
             let violation = Violation::of(
                 promise_of_an_answer(history),
                 format!(
-                    "{node} was asked to propose {value} at {} ms, and had output no decision by {due_ms} ms",
+                    "{node} was asked to propose {value} at {} ms, and had not output a decision by {due_ms} ms",
                     request.at_ms()
                 ),
                 describe_deadline(history, request.at_ms(), stable_ms),
@@ -141,7 +143,7 @@ fn describe_deadline(history: &History, asked_ms: u64, stable_ms: u64) -> String
     } else if history.faults.is_empty() {
         format!("a decision by {due_ms} ms, which is more than {DECISION_MS} ms after the request")
     } else {
-        format!("a decision by {due_ms} ms: the system is stable for {DECISION_MS} ms before that")
+        format!("a decision by {due_ms} ms, when the system had been stable for {DECISION_MS} ms")
     }
 }
 
@@ -182,7 +184,10 @@ fn never_silent(history: &History) -> Verdict {
             if until_ms > from_ms + DECISION_MS {
                 let violation = Violation::of(
                     if history.faults.is_empty() { promise_of_an_answer(history) } else { ANSWERED },
-                    format!("no node sent anything from {from_ms} to {until_ms} ms, with {node} asked for {value}"),
+                    format!(
+                        "{node} had been asked to propose {value} and had not responded, but no node sent anything \
+                         from {from_ms} to {until_ms} ms"
+                    ),
                     format!(
                         "a decision or a retry within {DECISION_MS} ms: a system that sends nothing counts as stable"
                     ),
@@ -217,7 +222,10 @@ pub fn learnt(history: &History, evidence: &mut Evidence) -> Verdict {
     };
     let violation = Violation::of(
         LEARNING,
-        format!("{node} had output no decision by {due_ms} ms, although {} was asked at {asked_ms} ms", request.node),
+        format!(
+            "{node} had not output a decision by {due_ms} ms, although {} got a request at {asked_ms} ms",
+            request.node
+        ),
         format!("every node that is up outputs the decision within {DECISION_MS} ms of a request to a stable system"),
         format!("{}; {}", describe_decisions(history, due_ms), describe_traffic(history, node, due_ms)),
     );
@@ -227,10 +235,10 @@ pub fn learnt(history: &History, evidence: &mut Evidence) -> Verdict {
 /// Which nodes had decided by that time.
 fn describe_decisions(history: &History, by_ms: u64) -> String {
     let decisions = || history.answers().map(|(observed, _)| observed).take_while(|observed| observed.at_ms() <= by_ms);
-    let Some(first) = decisions().next() else { return "nobody has decided".to_owned() };
+    let Some(first) = decisions().next() else { return "no node had decided".to_owned() };
     let nodes: Vec<NodeId> =
         history.nodes().filter(|node| decisions().any(|observed| observed.node == *node)).collect();
-    format!("{} decided, first at {} ms", list_in_words(&nodes), first.at_ms())
+    format!("{} had decided, starting at {} ms", list_in_words(&nodes), first.at_ms())
 }
 
 /// Tells whether a node gave up or was ignored: when it last sent something, and which nodes that are up sent it
@@ -238,7 +246,7 @@ fn describe_decisions(history: &History, by_ms: u64) -> String {
 fn describe_traffic(history: &History, node: NodeId, due_ms: u64) -> String {
     let sends = || history.sends.iter().map(|sent| (sent, sent.at_us / 1_000)).filter(|(_, at_ms)| *at_ms <= due_ms);
     let last = sends().rfind(|(sent, _)| sent.from == node);
-    let own = last.map_or("has sent nothing".to_owned(), |(_, at_ms)| format!("last sent at {at_ms} ms"));
+    let own = last.map_or("had sent nothing".to_owned(), |(_, at_ms)| format!("last sent a message at {at_ms} ms"));
     let from_ms = due_ms - DECISION_MS;
     let has_sent = |other| sends().any(|(sent, at_ms)| (sent.from, sent.to) == (other, node) && at_ms >= from_ms);
     let silent: Vec<NodeId> =

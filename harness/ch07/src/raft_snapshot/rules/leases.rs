@@ -23,8 +23,11 @@ use crate::raft::{Index, Role, Term};
 pub const CONFIRMED: &str = "a leader is confirmed";
 
 // The sentences of the contract that have no check of their own.
-const WAITS: &str = "A node does not vote while a lease may last";
-const FRESH: &str = "A leader that a majority answers is confirmed regularly";
+const WAITS: &str = "A node does not vote while a lease may still be valid";
+const FRESH: &str = "A leader is confirmed regularly while a majority responds";
+
+/// The reason for a former leader's wait. The fine print says from when that wait counts.
+const WAS_CONFIRMED: &str = "was last confirmed as the leader";
 
 /// The drift of a clock up to which leases must hold.
 const MAX_DRIFT_PPM: i32 = 1_000;
@@ -110,27 +113,26 @@ fn waits_before_voting(history: &History<OnTop>) -> Verdict {
         let Wait { since_ms, why, cause } = voter.wait;
         if let Some(whom) = vote.filter(|_| is_new && now_ms + CLOCK_TOLERANCE_MS < since_ms + LEASE_MS) {
             let whom = if whom == node { "itself".to_owned() } else { whom.to_string() };
-            return Err(Violation::of(
+            let violation = Violation::of(
                 WAITS,
-                format!("{node} {why} at {since_ms} ms, and gave its vote of term {term} to {whom} at {now_ms} ms"),
-                format!("no vote for anybody for {LEASE_MS} ms, until {} ms", since_ms + LEASE_MS),
+                format!("{node} {why} at {since_ms} ms, and voted for {whom} in term {term} too soon, at {now_ms} ms"),
+                format!("no vote for {LEASE_MS} ms, until {} ms", since_ms + LEASE_MS),
                 format!("a vote after {} ms", now_ms.saturating_sub(since_ms)),
-            )
-            .by_fine_print("Waiting to vote")
-            .at(observed.event)
-            .because(cause));
+            );
+            let violation = if why == WAS_CONFIRMED { violation.by_fine_print("Waiting to vote") } else { violation };
+            return Err(violation.at(observed.event).because(cause));
         }
         let has_grown = mem::replace(&mut voter.last_index, last_index) < last_index;
         // The contract gives `confirmed_ms` a meaning only at a leader. It is on the node's own clock, so its age is
         // used to find the simulated time.
         if view.raft.role == Role::Leader && mem::replace(&mut voter.confirmed_ms, confirmed_ms) != confirmed_ms {
             if let Some(age_ms) = view.age_ms {
-                voter.wait = wait_from(now_ms.saturating_add_signed(-age_ms), "was last confirmed as the leader");
+                voter.wait = wait_from(now_ms.saturating_add_signed(-age_ms), WAS_CONFIRMED);
             }
         } else if view.raft.role == Role::Follower && has_grown && observed.on_arrival {
             // The checker can't recognize the learner's heartbeats. But a follower whose log grows when a message
             // arrives has certainly heard from a leader.
-            voter.wait = wait_from(now_ms, "was sent what it lacked by a leader");
+            voter.wait = wait_from(now_ms, "received missing entries from a leader");
         }
     }
     Ok(())
@@ -163,7 +165,9 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
         if renewal == Renewal::Required && now_ms > fresh_ms + FRESH_MS {
             return Err(Violation::of(
                 FRESH,
-                format!("{node} leads a majority that is up, but was not confirmed from {fresh_ms} to {now_ms} ms"),
+                format!(
+                    "{node}'s leadership was not confirmed from {fresh_ms} to {now_ms} ms, although a majority was up"
+                ),
                 format!("a `confirmed_ms` that is never older than {FRESH_MS} ms"),
                 format!("no newer one for {} ms", now_ms - fresh_ms),
             )
@@ -175,22 +179,24 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
         let at_ms = now_ms.saturating_add_signed(-age_ms);
         *renewed_ms = Some(at_ms);
         let until_ms = at_ms + LEASE_MS;
-        let claim = format!("{node} told its service that it certainly led at {at_ms} ms");
+        let claim = format!("{node} told its service that it was confirmed as the leader at {at_ms} ms");
         if age_ms < 0 {
-            let expected = "a moment that is not in the future, by the clock that started at this boot";
-            return Err(Violation::of(TRUTH, claim, expected, format!("it was {now_ms} ms")).at(observed.event));
+            let expected = "a `confirmed_ms` that is not in the future, on the monotonic clock of this boot";
+            return Err(
+                Violation::of(TRUTH, claim, expected, format!("the time was only {now_ms} ms")).at(observed.event)
+            );
         }
         let is_early =
             |other: &&Reign| other.term > term && other.node != node && other.from_ms + CLOCK_TOLERANCE_MS < until_ms;
         if let Some(Reign { node: other, term: later, from_ms, event, .. }) = leaderships.iter().find(is_early) {
             return Err(Violation::of(
                 LEASE,
-                format!("{claim}, and {other} was elected at {from_ms} ms"),
+                format!("{claim}, but {other} was elected at {from_ms} ms"),
                 format!(
-                    "no other leader in a later term before {until_ms} ms: a node that has heard from a leader does \
-                     not vote for {LEASE_MS} ms"
+                    "no new leader before {until_ms} ms: a node that has heard from a leader must not \
+                     vote for {LEASE_MS} ms"
                 ),
-                format!("{node} said so at {now_ms} ms, in term {term}; {other} leads in term {later}"),
+                format!("{node} reported that at {now_ms} ms, in term {term}; {other} is the leader of term {later}"),
             )
             // The claim may come before or after the election.
             .at(observed.event.max(*event))

@@ -32,7 +32,7 @@ pub const CUT: &str = "a node compacts its log";
 pub const SENT_SNAPSHOT: &str = "a node restores a snapshot that it was sent";
 
 /// A sentence of the contract that has no check of its own.
-const NO_NEW_TERM: &str = "No node begins a term while a node is away or catches up";
+const NO_NEW_TERM: &str = "No node starts a new term while a node is away or catching up";
 
 /// No node breaks these invariants.
 pub fn keeps_invariants(
@@ -114,20 +114,34 @@ pub fn is_cut(history: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     keeps_invariants(history, evidence, &[])?;
     let fullest = history.nodes().zip(&history.disks).max_by_key(|(_, (_, bytes))| *bytes);
     match fullest {
-        Some((node, (_, bytes))) if *bytes > MAX_BYTES => Err(Violation::of(
-            SMALL_DISK,
-            format!("the disk of {node} had {bytes} bytes in the end"),
-            format!(
-                "at most {MAX_BYTES} bytes: one snapshot of {} bytes, and the entries after it",
-                history.run.extra.size_bytes
-            ),
-            describe_nodes(history),
-        )
-        .by_fine_print("The size of a disk")
-        .with_remark_at_ms(history.run.end_ms, lane(node), format!("has {bytes} bytes on its disk"))
-        .with_brief_diagram()),
+        Some((node, (_, bytes))) if *bytes > MAX_BYTES => {
+            let violation = Violation::of(
+                SMALL_DISK,
+                format!("{node}'s disk held {bytes} bytes at the end of the run"),
+                format!(
+                    "at most {MAX_BYTES} bytes, which is enough for one snapshot of {} bytes and the entries after it",
+                    history.run.extra.size_bytes
+                ),
+                describe_nodes(history),
+            );
+            // How bytes are counted matters only if the disk is close to its limit.
+            let is_close = *bytes <= 2 * MAX_BYTES;
+            let violation = if is_close { violation.by_fine_print("The size of a disk") } else { violation };
+            Err(violation
+                .with_remark_at_ms(history.run.end_ms, lane(node), format!("has {bytes} bytes on its disk"))
+                .with_brief_diagram())
+        }
         _ => Ok(()),
     }
+}
+
+fn has_narrow_link(history: &History<OnTop>) -> bool {
+    history.faults.iter().any(|fault| matches!(fault, Fault::Narrow { .. }))
+}
+
+/// Quotes the fine print on narrow links, if the run has one.
+fn cite_narrow_links(history: &History<OnTop>, violation: Violation) -> Violation {
+    if has_narrow_link(history) { violation.by_fine_print("Narrow links") } else { violation }
 }
 
 /// The node that comes back last catches up in time, and the others keep their leader.
@@ -142,23 +156,21 @@ fn catches_up(history: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     leader_outlasts_the_return(history, node, back_ms)?;
     let delivered_index =
         |node, at_ms| history.view(node, history.facts.len() - history.since(at_ms).len()).map_or(0, |view| view.told);
-    let is_narrow = history.faults.iter().any(|fault| matches!(fault, Fault::Narrow { .. }));
     // There are two deadlines. What any service had been told at the node's return is due `CATCH_UP_MS` later. And the
     // node must not fall behind again: what any was told `MEND_MS` before the end is due at the end.
     for (known_ms, by_ms) in [(back_ms, by_ms), (history.run.end_ms - MEND_MS, history.run.end_ms)] {
         let wanted = history.nodes().map(|node| delivered_index(node, known_ms)).max().unwrap_or(0);
         let reached = delivered_index(node, by_ms);
         if reached < wanted {
-            return Err(Violation::of(
-                if is_narrow { NARROW } else { names::CATCHES_UP },
+            let violation = Violation::of(
+                if has_narrow_link(history) { NARROW } else { names::CATCHES_UP },
                 format!(
-                    "{node} came back at {back_ms} ms, and by {by_ms} ms its service had got only to index {reached}"
+                    "{node} came back at {back_ms} ms, but by {by_ms} ms its service had reached only index {reached}"
                 ),
-                format!("at least what others were told of at {known_ms} ms, which is up to index {wanted}"),
+                format!("at least index {wanted}, which some node's service had reached at {known_ms} ms"),
                 describe_nodes_at(history, by_ms),
-            )
-            .by_fine_print("Narrow links")
-            .with_remark_at_ms(by_ms, lane(node), "is still behind"));
+            );
+            return Err(cite_narrow_links(history, violation).with_remark_at_ms(by_ms, lane(node), "is still behind"));
         }
     }
     Ok(())
@@ -175,14 +187,13 @@ fn leader_outlasts_the_return(history: &History<OnTop>, node: NodeId, back_ms: u
             true => format!("before {node} came back"),
             false => format!("after {node} had come back at {back_ms} ms"),
         };
-        return Err(Violation::of(
+        let violation = Violation::of(
             NO_NEW_TERM,
             format!("{} entered term {} at {} ms, {when}", observed.node, now.term, observed.at_ms()),
             "no node starts an election: there is a leader, and every node hears from it in time",
             describe_nodes_at(history, observed.at_ms()),
-        )
-        .by_fine_print("Narrow links")
-        .at(observed.event));
+        );
+        return Err(cite_narrow_links(history, violation).at(observed.event));
     }
     Ok(())
 }

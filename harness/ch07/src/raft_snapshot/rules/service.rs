@@ -22,7 +22,7 @@ use crate::raft::world::View as Raft;
 use crate::raft::{Command, Role};
 
 /// A sentence of the contract that has no check of its own.
-const REFUSED: &str = "A command that a node has refused gets into no log";
+const REFUSED: &str = "A refused command never ends up in a log";
 
 /// After each boot, the service is told each entry once and in order, or a snapshot instead of all entries up to its
 /// index. Holds, for each node, the last index that its service was told of.
@@ -44,12 +44,12 @@ impl Monitor<OnTop> for InOrder {
                 return Ok(());
             }
             Fact::Told(Output::Entry(index, _)) if *index <= *last => {
-                (*index, "told of it before, as an entry or in a snapshot")
+                (*index, "which the service already had, as an entry or in a snapshot")
             }
-            Fact::Told(Output::Entry(index, _)) if *index > *last + 1 => (*index, "not told of the entry before it"),
-            Fact::Told(Output::State(index, false)) => (*index, "handed a snapshot that does not belong to that index"),
+            Fact::Told(Output::Entry(index, _)) if *index > *last + 1 => (*index, "but skipped the entry before it"),
+            Fact::Told(Output::State(index, false)) => (*index, "but its contents do not match that index"),
             Fact::Told(Output::State(index, true)) if *index <= *last => {
-                (*index, "told of everything in that snapshot before")
+                (*index, "but the service already had everything in it")
             }
             Fact::Told(Output::Entry(index, _) | Output::State(index, _)) => {
                 *last = *index;
@@ -58,10 +58,11 @@ impl Monitor<OnTop> for InOrder {
             _ => return Ok(()),
         };
         let title = if matches!(fact, Fact::Told(Output::State(_, false))) { TRUTH } else { IN_ORDER };
+        let what = if matches!(fact, Fact::Told(Output::State(..))) { "a snapshot up to index" } else { "entry" };
         Err(Violation::of(
             title,
-            format!("the service at {node} was told of index {index}, and was {problem}"),
-            format!("after index {last}: the entry of index {}, or a snapshot that goes further", *last + 1),
+            format!("{node} gave its service {what} {index}, {problem}"),
+            format!("entry {}, or a correct snapshot that goes beyond index {last}", *last + 1),
             format!("index {index} after index {last}"),
         ))
     }
@@ -121,9 +122,9 @@ fn reports_its_role(node: NodeId, View { raft, standing, .. }: &View) -> Verdict
         let named = standing.leader.map_or("nobody".to_owned(), |leader| leader.to_string());
         return Err(Violation::of(
             TRUTH,
-            format!("{node} is a {} in term {}, and told its service that {named} leads", raft.role, raft.term),
-            "a node names itself if it leads, and only then".to_owned(),
-            format!("{node} is a {}, and the last leader that it reported is {named}", raft.role),
+            format!("{node} is a {} in term {}, but told its service that {named} is the leader", raft.role, raft.term),
+            "a node reports itself as the leader if and only if it is the leader".to_owned(),
+            format!("the last leader that it reported is {named}"),
         ));
     }
     Ok(())
@@ -153,18 +154,16 @@ fn reports_start_of_term(node: NodeId, index: Index, View { raft, standing, .. }
     if standing.since != index || !is_cut && first.is_none_or(|entry| entry.command.is_some()) {
         let first = match first {
             Some(first) => first.to_string(),
-            None if is_cut => "an entry that is in its snapshot by now".to_owned(),
+            None if is_cut => "an entry that is now in its snapshot".to_owned(),
             None => "nothing".to_owned(),
         };
         return Err(Violation::of(
             TRUTH,
             format!(
-                "{node} leads in term {}, and told its service that its term begins at index {}",
+                "{node}, the leader of term {}, told its service that its term begins with a no-op entry at index {}",
                 raft.term, standing.since
             ),
-            format!(
-                "the index of the blank entry with which it began; at index {index}, where its term begins, there is {first}"
-            ),
+            format!("`since: {index}`, and a no-op entry at that index, where its log has {first}"),
             format!("`since: {}`; its log is {}", standing.since, raft.log),
         ));
     }
@@ -177,10 +176,10 @@ fn commit_index_covers_deliveries(node: NodeId, View { standing, told: delivered
         return Err(Violation::of(
             TRUTH,
             format!(
-                "{node} told its service of index {delivered}, and that the log is committed up to {}",
+                "{node} gave its service index {delivered}, but reported the log as committed only up to index {}",
                 standing.committed
             ),
-            format!("committed up to {delivered} at least"),
+            format!("a commit index of at least {delivered}"),
             format!("`committed: {}`", standing.committed),
         ));
     }
@@ -207,10 +206,10 @@ impl AllRules {
         match self.invariants.committed() {
             Some(committed) if committed < claimed => Err(Violation::of(
                 TRUTH,
-                format!("{node} told its service that the log is committed up to {claimed}"),
+                format!("{node} told its service too early that the log is committed up to index {claimed}"),
                 format!(
-                    "no further than {committed}: a majority has held the log up to there in the term of its last \
-                     entry"
+                    "a commit index of at most {committed}: no later entry has been held by a majority during its own \
+                     term"
                 ),
                 format!("`committed: {claimed}`; its log is {}", view.raft.log),
             )),
@@ -261,7 +260,7 @@ pub fn is_true(history: &History<OnTop>) -> Verdict {
                 return Err(Violation::of(
                     REFUSED,
                     format!("{} applied {command} at index {index}, although {node} had refused it", observed.node),
-                    format!("{command} in no log: the client has gone elsewhere"),
+                    format!("{command} is in no log: the client was told that it was refused"),
                     describe_nodes(history),
                 )
                 .at(observed.event)

@@ -36,13 +36,13 @@ impl Monitor<Changing> for MembersMatchLog {
         }
         let whose = match last {
             Some((index, _)) => format!("the last configuration in its log, at index {index}"),
-            None => "the members that it was given at boot, because its log has no configuration".to_owned(),
+            None => "the initial members, because its log has no configuration".to_owned(),
         };
         Err(Violation::of(
             NAMED,
-            format!("{node} says that the members are {}, but its log says {named}", view.members),
+            format!("{node} reports the members {}, but according to its log they are {named}", view.members),
             format!("{named}: {whose}"),
-            format!("{}; the log {log}", view.members),
+            format!("{}; its log is {log}", view.members),
         ))
     }
 }
@@ -85,23 +85,23 @@ impl OneChangeAtATime {
         // The initial members have index 0, where there is no entry. They count as committed.
         let is_committed =
             |index| is_alone || log.entry(index).is_none_or(|entry: Entry| self.commits.is_committed(index, entry));
-        let happened = format!("{node} appended {voters} at index {index}");
+        let happened = format!("{node} appended the configuration {voters} at index {index}");
         let violation = |title, happened: String, expected: &str| {
-            Err(Violation::of(title, happened, expected, format!("the log {log}")))
+            Err(Violation::of(title, happened, expected, format!("its log is {log}")))
         };
         if !is_committed(last_index) {
             return violation(
                 ONE_AT_A_TIME,
-                format!("{happened}, while {last} at index {last_index} was not committed"),
-                "one change at a time: two concurrent changes may have majorities without a common node",
+                format!("{happened}, before the previous one, {last} at index {last_index}, was committed"),
+                "one change at a time: with two at once, there could be two majorities that do not overlap",
             );
         }
         if !voters.follows(last) {
             return violation(
                 ONE_NODE,
-                format!("{happened}, and the members before it are {last}"),
-                "one node more or fewer, or a joint configuration in between: otherwise each configuration may have a \
-                 majority of its own",
+                format!("{happened}, which can't directly follow {last}"),
+                "one node more or fewer, or a joint configuration in between: otherwise the old and new majorities \
+                 may not overlap",
             );
         }
         let is_unasked = |(other, is_added): &(NodeId, bool)| {
@@ -112,7 +112,7 @@ impl OneChangeAtATime {
             let what = if is_added { "add" } else { "remove" };
             return violation(
                 REQUESTED,
-                format!("{happened}, after {last}, and nobody was asked to {what} {other}"),
+                format!("{happened}, after {last}, although no client had asked to {what} {other}"),
                 "only clients decide which nodes are added or removed",
             );
         }
@@ -120,9 +120,9 @@ impl OneChangeAtATime {
         if !last.is_joint() && !voters.is_joint() && (term_start == index || !is_committed(term_start)) {
             return violation(
                 OWN_TERM_FIRST,
-                format!("{happened}, before any entry of its term was committed"),
-                "a leader first commits an entry of its own term: an earlier leader may have begun a change that it \
-                 does not know of",
+                format!("{happened}, before any entry of its own term was committed"),
+                "a leader first commits an entry of its own term: it may not know of a change that an earlier \
+                 leader began",
             );
         }
         Ok(())

@@ -146,11 +146,11 @@ fn meets_deadline(
     let unapplied = earlier_commands.flat_map(|command| live_members.iter().map(move |node| (*node, command)));
     let unapplied = unapplied.into_iter().find(|key| applied.get(key).is_none_or(|when_ms| *when_ms > by_ms));
     evidence.count_many(if is_addition { ADDED } else { REMOVED }, is_done.into());
-    let describe_members = |node| members(node).map_or_else(String::new, |all| format!("counted the members {all}"));
+    let describe_members = |node| members(node).map_or_else(String::new, |all| format!("had the configuration {all}"));
     // Reports the most basic thing that is missing. `late` is the lane of the diagram that gets the remark.
     let (late, state) = match (any_leader, lagging, unapplied) {
-        (None, ..) => (Lane::WORLD, "no member led".to_owned()),
-        (Some(stays), ..) if leader.is_none() => (lane(stays), format!("{stays} still led")),
+        (None, ..) => (Lane::WORLD, "no member was the leader".to_owned()),
+        (Some(stays), ..) if leader.is_none() => (lane(stays), format!("{stays} was still the leader")),
         (Some(leader), ..) if !is_done => (lane(leader), format!("the leader, {leader}, {}", describe_members(leader))),
         (_, Some(node), _) => (lane(*node), format!("{node} {}", describe_members(*node))),
         (_, _, Some((node, command))) => (lane(node), format!("{node} had not applied the earlier {command}")),
@@ -158,8 +158,14 @@ fn meets_deadline(
     };
     let violation = Violation::of(
         IN_TIME,
-        format!("at {by_ms} ms {state}, although {} was asked as the leader to {request} at {at_ms} ms", first.node),
-        format!("within {} ms all members have the change, and have applied what was applied before", by_ms - at_ms),
+        format!(
+            "at {by_ms} ms {state}, although {} was asked to {request} at {at_ms} ms, when it was the leader",
+            first.node
+        ),
+        format!(
+            "within {} ms, all members have the new configuration and have applied all earlier commands",
+            by_ms - at_ms
+        ),
         describe_nodes_at(history, by_ms),
     );
     let violation = violation.by_fine_print("In time").with_remark_at_ms(by_ms, late, "the change is overdue");

@@ -169,12 +169,12 @@ fn survives_unreachable_addition(history: &History<Changing>, evidence: &mut Evi
         let violation = Violation::of(
             DELAYS_NOBODY,
             format!(
-                "nobody leads at the end of the run, after {} added {new} at {} ms, when that node was gone",
+                "there is no leader at the end of the run, after {} added the unreachable node {new} at {} ms",
                 added.node,
                 added.at_ms()
             ),
             format!(
-                "a node that has not answered for {SILENT_MS} ms is not added while the others would need it for a \
+                "a node that has not replied for {SILENT_MS} ms is not added if the others would need it for a \
                  majority"
             ),
             describe_nodes(history),
@@ -215,8 +215,7 @@ pub fn undisturbed(history: &History<Changing>, evidence: &mut Evidence) -> Verd
         if violation.promise != Some(names::STEPS_DOWN) {
             return violation;
         }
-        let expected =
-            violation.expected + ". If nobody is left to send one, it has to notice that no majority answers";
+        let expected = violation.expected + ", or when no majority replies to it";
         Violation { expected, ..violation }
     })?;
     if history.losses().iter().any(|(_, span)| span.until_ms > history.run.end_ms) {

@@ -15,7 +15,7 @@ use crate::raft::invariants::Invariants;
 use crate::raft::reigns::{Reign, describe_nodes, describe_nodes_at, lane, reigns};
 
 /// A sentence of the contract that has no check of its own.
-const UNANSWERED: &str = "A leader steps down if no majority answers it";
+const UNANSWERED: &str = "A leader steps down if no majority replies to it";
 
 /// The last known state of a node.
 #[derive(Clone, Default)]
@@ -45,7 +45,7 @@ pub(super) fn removed_leader_steps_down(history: &History<Changing>) -> Verdict 
     let violation = |node, since: &TimedFact<Changing>| {
         Violation::of(
             MAKES_WAY,
-            format!("{node} led, although a configuration without it had been committed more than {GO_MS} ms before"),
+            format!("{node} was still the leader more than {GO_MS} ms after its removal was committed"),
             format!("it steps down within {GO_MS} ms of that commit, no matter which leader removed it"),
             describe_nodes(history),
         )
@@ -105,10 +105,11 @@ pub(super) fn isolated_leader_steps_down(history: &History<Changing>) -> Verdict
             let violation = Violation::of(
                 UNANSWERED,
                 format!(
-                    "no majority could answer {node} from {from_ms} ms on, and at {by_ms} ms it still led in term {term}"
+                    "{node} could not hear from a majority from {from_ms} ms on, but at {by_ms} ms it still acted as \
+                     the leader of term {term}"
                 ),
                 format!(
-                    "it steps down within {GO_MS} ms of the last answer: the others may have a new leader, and may \
+                    "it steps down within {GO_MS} ms of the last reply: the others may have a new leader, and may \
                      have removed it"
                 ),
                 describe_nodes_at(history, by_ms),

@@ -106,7 +106,7 @@ fn with_snapshots(history: &History<Serving>, evidence: &mut Evidence) -> Verdic
 
 /// Checks that the store is safe and answers every client. A violation names the layer that is to blame.
 fn both_layers(history: &History<Serving>, evidence: &mut Evidence) -> Verdict {
-    let expected = format!("an answer within {} ms of the last fault", thousands(PATIENCE_MS));
+    let expected = format!("a response within {} ms of the last fault", thousands(PATIENCE_MS));
     let answered = || history.settles(Answered::default()).map_err(|violation| Violation { expected, ..violation });
     layers::judge(history, evidence, |evidence| store_is_safe(history, evidence), answered)
 }

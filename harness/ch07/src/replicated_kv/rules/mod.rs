@@ -29,7 +29,7 @@ pub const NON_LEADER_ASKED: &str = "a client asks a replica that does not lead";
 pub const RESTORED: &str = "a replica starts from a snapshot";
 
 // The sentences of the contract that have no check of their own.
-const LEADER_SERVES: &str = "A replica that leads does not send a client away";
+const LEADER_SERVES: &str = "The leader never redirects a client";
 const ONLY_WRITES: &str = "Replicas propose entries only for writes";
 
 type History = processes::History<Serving>;
@@ -156,18 +156,22 @@ pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Ver
         });
         if leads == refuses {
             let node = arrival.node;
-            let output = output.map_or("says nothing".to_owned(), ToString::to_string);
-            let (does, expected) = if leads {
-                ("leads", "an answer when it can be given: clients have nobody else to ask".to_owned())
+            let (role, expected) = if leads {
+                ("the leader", "the result, once it is available: clients have no other replica to ask".to_owned())
             } else {
                 let leader = leader.map_or("None".to_owned(), |leader| format!("Some({leader})"));
-                ("does not lead", format!("`NotLeader({leader})` in the same handler: the leader by its standing"))
+                ("not the leader", format!("`NotLeader({leader})` in the same handler, as its `Standing` says"))
+            };
+            let did = match output {
+                Some(_) if leads => "responded with `NotLeader` to",
+                Some(_) => "gave the wrong response to",
+                None => "did not immediately redirect",
             };
             let violation = Violation::of(
                 if leads { LEADER_SERVES } else { REDIRECTS },
-                format!("{node} {does}, {request}, and {output}"),
+                format!("{node}, which is {role}, {did} `{}` ({:?})", request.operation, request.id),
                 expected,
-                output,
+                output.map_or("no response in that handler".to_owned(), |answer| format!("{node} {answer}")),
             );
             return Err(violation.at(end.unwrap_or(arrival).event).because(arrival.event));
         }
@@ -198,9 +202,10 @@ pub fn answers_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         let end = history.end_of(index, |answer| answer.id == request.id);
         let took_ms = end.map(|end| (end.at_us - arrival.at_us) / 1_000);
         if took_ms.is_none_or(|took_ms| took_ms > max_ms) {
-            let took = took_ms.map_or("it never answered".to_owned(), |took_ms| format!("it took {took_ms} ms"));
-            let happened = format!("{} leads, {request}, and {took}", arrival.node);
-            let expected = format!("an answer within {max_ms} ms of the request at {} ms", thousands(arrival.at_ms()));
+            let took = took_ms.map_or("no response".to_owned(), |took_ms| format!("it took {took_ms} ms"));
+            let Request { id, operation } = request;
+            let happened = format!("{}, the leader, did not respond to `{operation}` ({id:?}) in time", arrival.node);
+            let expected = format!("a response within {max_ms} ms of the request at {} ms", thousands(arrival.at_ms()));
             let lane = Lane::from(arrival.node);
             let words = format!("has not answered {:?}", request.id);
             let due_us = arrival.at_us + max_ms * 1_000;
@@ -231,7 +236,7 @@ pub fn proposes_only_writes(history: &History, evidence: &mut Evidence) -> Verdi
     let title = if reads > 0 { FREE_READS } else { ONLY_WRITES };
     let writes = plural(writes, "write");
     let reads = plural(reads, "read");
-    let happened = format!("{entries} proposed entries are in the log after {writes} and {reads}");
+    let happened = format!("the replicas added {entries} entries to the log for {writes} and {reads}");
     let expected =
         format!("at most {max_entries} entries: one for each write, none for a read, and {SPARE_ENTRIES} spare");
     let violation = Violation::of(title, happened, expected, format!("{entries} entries"));
@@ -306,7 +311,10 @@ mod tests {
 
         let mut once = Once::default();
         let violation = facts.iter().try_for_each(|fact| once.see(node, fact)).unwrap_err();
-        assert_eq!(violation.happened, "n1 holds \"a \" 2 times under x, after 1 request to write it");
+        assert_eq!(
+            violation.happened,
+            "n1's value for key x contains \"a \" 2 times, after only 1 request to write it"
+        );
         // `explain` finds the attempts in the history, so it also works with an empty violation.
         assert_eq!(*Once::explain(Violation::default(), &history).because, [EventId(1), EventId(3)]);
     }

@@ -47,10 +47,10 @@ impl Monitor<Serving> for Alike {
         });
         Err(Violation::of(
             ALIKE,
-            format!("after entry {applied} {node} has another string under {key} than {other} had"),
-            "the same strings at all replicas that have applied the same entries, at any time",
+            format!("after applying entry {applied}, {node} has a different value for key {key} than {other} had then"),
+            "replicas that have applied the same entries have the same values",
             format!(
-                "after {} in common, {node} has {own}, and {other} had {theirs}",
+                "after a common prefix of {}, {node} has {own} where {other} had {theirs}",
                 plural(common_bytes as u64, "byte")
             ),
         ))
@@ -85,14 +85,17 @@ impl Monitor<Serving> for Once {
         let Surplus { key, string, value, times, requests } = surplus;
         let title = if requests > 0 { ONCE } else { ONLY_WRITTEN };
         let key = quoted_key(key);
-        let held = match times > requests {
-            true => format!("{} under {key}", plural(times as u64, "time")),
-            false => format!("under {key} again, although a later put had replaced it"),
+        let flaw = match requests {
+            0 => ", which no client has written".to_owned(),
+            _ if times > requests => {
+                let requests = plural(requests as u64, "request");
+                format!(" {}, after only {requests} to write it", plural(times as u64, "time"))
+            }
+            _ => " again, although a later put had replaced it".to_owned(),
         };
-        let requests = plural(requests as u64, "request");
         Err(Violation::of(
             title,
-            format!("{node} holds \"{value}\" {held}, after {requests} to write it"),
+            format!("{node}'s value for key {key} contains \"{value}\"{flaw}"),
             "each request takes effect once, however often it is retried",
             format!("\"{}\"", Short(string)),
         ))
@@ -191,10 +194,10 @@ impl Monitor<Serving> for SnapshotsKept {
         self.max_string_bytes = self.max_string_bytes.max(strings.iter().map(String::len).sum());
         let behind = handed - kept.min(handed);
         if behind > MAX_ENTRIES {
-            let does = if leads_since.is_some() { "leads" } else { "does not lead" };
+            let does = if leads_since.is_some() { "is the leader" } else { "is not the leader" };
             return Err(Violation::of(
                 SHORT_LOG,
-                format!("{node} was handed entry {handed}, and the last snapshot that it has kept is at index {kept}"),
+                format!("{node} was handed entry {handed}, but its snapshots go only up to index {kept}"),
                 format!("at most {MAX_ENTRIES} entries after the last snapshot, so that older entries can be dropped"),
                 format!("{behind} entries, at a replica that {does}"),
             ));
@@ -207,7 +210,7 @@ impl Monitor<Serving> for SnapshotsKept {
             let clients = plural(self.clients.len() as u64, "client");
             return Err(Violation::of(
                 SMALL_SNAPSHOTS,
-                format!("the snapshot that {node} has kept at index {kept} has {} bytes", thousands(*bytes as u64)),
+                format!("{node}'s snapshot at index {kept} takes {} bytes", thousands(*bytes as u64)),
                 format!(
                     "at most {} bytes: {} of keys and strings + {BYTES_EACH} × ({keys} + {clients} + 1)",
                     thousands(max_bytes as u64),

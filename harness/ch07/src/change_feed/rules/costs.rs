@@ -35,7 +35,7 @@ pub fn replicas_are_small(history: &History<Watching>, faults: Faults) -> Verdic
         let watchers = watchers(history);
         let max_bytes = BASE_BYTES + left * REVISION_BYTES + watchers * BUFFER_BYTES;
         let bound = format!(
-            "at most {max_bytes} bytes: {BASE_BYTES}, and {left} × {REVISION_BYTES} for later revisions, and \
+            "at most {max_bytes} bytes: {BASE_BYTES} + {left} × {REVISION_BYTES} for later revisions + \
              {watchers} × {BUFFER_BYTES} for watchers"
         );
         let (actual, expected) = if bytes > max_bytes {
@@ -49,7 +49,7 @@ pub fn replicas_are_small(history: &History<Watching>, faults: Faults) -> Verdic
         };
         let node = measured.node;
         let happened =
-            format!("more than {DEADLINE_MS} ms after the compaction through {through}, {node} had {actual}");
+            format!("more than {DEADLINE_MS} ms after the compaction through revision {through}, {node} had {actual}");
         return Err(Violation::of(FREES, happened, expected, actual).at(measured.event).because(committed.event));
     }
     Ok(())
@@ -59,14 +59,15 @@ pub fn replicas_are_small(history: &History<Watching>, faults: Faults) -> Verdic
 pub fn watchers_are_small(history: &History<Watching>) -> Verdict {
     let too_large = |what: String, bytes: usize| {
         let expected = format!("at most {BUFFER_BYTES} bytes");
-        Violation::of(BOUNDED, format!("{what} {bytes} bytes"), expected, format!("{bytes} bytes"))
-            .by_fine_print("Sizes")
+        let violation = Violation::of(BOUNDED, format!("{what} {bytes} bytes"), expected, format!("{bytes} bytes"));
+        // How sizes are measured matters only if they are close to the limit.
+        if bytes <= 2 * BUFFER_BYTES { violation.by_fine_print("Sizes") } else { violation }
     };
     for (measured, output) in history.answers() {
         if let Output::WatcherSize { bytes } = *output
             && bytes > BUFFER_BYTES
         {
-            return Err(too_large(format!("{} held", measured.node), bytes).at(measured.event));
+            return Err(too_large(format!("{}'s state took up", measured.node), bytes).at(measured.event));
         }
     }
     for &Sends { at_us, from, to, count, bytes } in &history.sends {
@@ -79,7 +80,7 @@ pub fn watchers_are_small(history: &History<Watching>) -> Verdict {
     }
     let full = history.nodes().zip(&history.written).find(|(_, bytes)| **bytes > BUFFER_BYTES);
     let Some((node, bytes)) = full else { return Ok(()) };
-    let violation = too_large(format!("the disk of {node} held"), *bytes);
+    let violation = too_large(format!("{node}'s disk held"), *bytes);
     Err(history.missing(violation, node, "its disk holds too much").with_brief_diagram())
 }
 
@@ -94,8 +95,8 @@ pub fn few_messages(history: &History<Watching>) -> Verdict {
     }
     let happened = format!("replicas and watchers sent {sent} messages in {} ms", history.run.end_ms);
     let expected = format!(
-        "at most {budget}: for each watcher, {seconds} × {MESSAGES_PER_SECOND} for the seconds, and {requests} × \
-         {MESSAGES_PER_REQUEST} for commands and requests"
+        "at most {budget}: each watcher adds {MESSAGES_PER_SECOND} per second (× {seconds}) and \
+         {MESSAGES_PER_REQUEST} per command or request (× {requests})"
     );
     let violation =
         Violation::of(BOUNDED_WORK, happened, expected, format!("{sent} messages")).by_fine_print("Messages");

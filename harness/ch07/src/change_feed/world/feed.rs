@@ -15,7 +15,7 @@ use super::protocol::{Input, Output};
 
 // The titles of the sentences that have no check of their own.
 pub const NO_WATCH: &str = "Without a watch, a watcher outputs nothing";
-pub const REAL_GAP: &str = "A reported gap is real";
+pub const REAL_GAP: &str = "A watcher reports only real gaps";
 
 /// Whether progress notices count. They do from stage 3 on.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -66,7 +66,7 @@ impl Feed {
     fn skips_nothing(&self, watch: &Watch, through: Revision, title: &'static str, did: &str) -> Verdict {
         let Some((next, change)) = self.next_change(watch).filter(|(next, _)| *next <= through) else { return Ok(()) };
         let happened = format!("{did}, but had not delivered revision {next} ({change}) in its current watch");
-        let actual = format!("revision {next} is skipped");
+        let actual = format!("revision {next} was skipped");
         Err(match self.compactions().find(|through| next <= *through) {
             Some(through) => {
                 let expected = format!("revision {next} first, or a report of the gap through {through}");
@@ -80,7 +80,7 @@ impl Feed {
         let Watch { prefix, offset, credit } = watch;
         let did = format!("{node} delivered revision {revision}");
         if revision <= *offset {
-            let happened = format!("{did}, but its watch had reached revision {offset} already");
+            let happened = format!("{did}, but its watch had already reached revision {offset}");
             return Err(Violation::of(
                 ORDER,
                 happened,
@@ -92,15 +92,20 @@ impl Feed {
         if entry.and_then(|entry| wanted(entry, "")) != Some(change) {
             let truth = match entry {
                 Some(Some(command)) => command.to_string(),
-                Some(None) => "a blank entry".to_owned(),
+                Some(None) => "a no-op entry".to_owned(),
                 None => "no entry".to_owned(),
             };
             let happened = format!("{did} ({change}), which differs from the log");
             return Err(Violation::of(ORDER, happened, format!("what the log has there: {truth}"), change.to_string()));
         }
         if !change.key.starts_with(prefix) {
-            let happened = format!("{did} ({change}) to a watch of {prefix}");
-            return Err(Violation::of(ORDER, happened, format!("a key that starts with {prefix}"), &change.key));
+            let happened = format!("{did} ({change}) to a watch of the prefix {prefix:?}");
+            return Err(Violation::of(
+                ORDER,
+                happened,
+                format!("a key that starts with {prefix:?}"),
+                format!("{:?}", change.key),
+            ));
         }
         if *credit == 0 {
             let happened = format!("{did}, but its watch had no credit left");
@@ -119,7 +124,7 @@ impl Feed {
         let offset = watch.offset;
         let last = self.log.len() as Revision;
         let (but, expected) = if revision < offset {
-            (format!("the offset of its watch was {offset} already"), format!("at least revision {offset}"))
+            (format!("its watch had already reached revision {offset}"), format!("at least revision {offset}"))
         } else if revision > offset.max(last) {
             (format!("the log ended at revision {last}"), "a revision that is committed".to_owned())
         } else {
@@ -137,13 +142,13 @@ impl Feed {
             return Ok(());
         };
         let happened = format!("{node} reported a gap through revision {revision}, but {but}");
-        let expected = "the end of a compaction that is ahead of the watch's offset";
+        let expected = "a revision at which a compaction ends, and that the watch has not reached yet";
         Err(Violation::of(REAL_GAP, happened, expected, format!("revision {revision}")))
     }
 
     fn see_event(&mut self, node: NodeId, event: &Event) -> Verdict {
         let Some(mut watch) = self.watches.remove(&node) else {
-            let happened = format!("{node} has no watch, and yet it {event}");
+            let happened = format!("{node} {event}, although it has no active watch");
             let expected = "no event after a boot or a reported gap, until a watch begins";
             return Err(Violation::of(NO_WATCH, happened, expected, "an event"));
         };

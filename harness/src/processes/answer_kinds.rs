@@ -13,7 +13,7 @@ use sim::{NodeId, Protocol};
 use super::fact::{Fact, Seen};
 
 /// The title of a violation of this rule.
-pub const RIGHT_KIND: &str = "An answer is of the kind that its request asks for";
+pub const RIGHT_KIND: &str = "Each request gets the right kind of response";
 
 /// The name of a kind of request or answer, as a story shows it. Kinds are equal if their names are.
 pub type Kind = Cow<'static, str>;
@@ -188,10 +188,10 @@ fn misfit<'a>(requests: &'a [Asked], kind: &Kind) -> Option<&'a Asked> {
 fn violation<X: Protocol>(wanted: &Wanted, given: &Kind, answer: &Seen<'_, X>) -> Violation {
     let Wanted { id, request, answer: expected } = wanted;
     let named = match id {
-        Id::OfClient(client, number) => format!("c{client}#{number}, which is {request},"),
-        Id::Number(number) => format!("#{number}, which is {request},"),
+        Id::OfClient(client, number) => format!("request c{client}#{number}, which is {request},"),
+        Id::Number(number) => format!("request #{number}, which is {request},"),
         Id::Unnamed => request.to_string(),
     };
-    let happened = format!("at {} ms {} answered {named} with {given}", ms_of_us(answer.at_us), answer.node);
+    let happened = format!("at {} ms, {} responded to {named} with {given}", ms_of_us(answer.at_us), answer.node);
     Violation::of(RIGHT_KIND, happened, format!("{expected} for {request}"), given.to_string()).at(answer.event)
 }

@@ -249,21 +249,19 @@ pub fn violation_of_stop(stop: Stop) -> Violation {
         Stop::Flood(node, messages) => Violation::of(
             BOUNDED_WORK,
             format!("more than {messages} messages were in flight at once, most of them from {node}"),
-            "a bounded number of messages: no node answers each message with several, or resends before an answer \
-             could arrive",
+            "a bounded number: no node replies to every message with several, or resends before a reply can arrive",
             format!("{messages} messages in flight, and growing"),
         ),
         Stop::Rush(node, events) => Violation::of(
             BOUNDED_WORK,
-            format!("{events} events happened at one instant, the last of them at {node}, and they did not stop"),
-            "time advances: a timer that is set again and again has a delay, and a node does not send itself messages \
-             forever",
+            format!("time stopped advancing: {events} events happened at one instant, the last of them at {node}"),
+            "time advances: a repeating timer needs a delay, and a node must not keep sending itself messages",
             format!("{events} events at one instant"),
         ),
         Stop::Endless(events) => Violation::of(
             BOUNDED_WORK,
-            format!("{events} events had happened, and they did not stop"),
-            "a number of messages and timers that fits the task",
+            format!("the run was stopped after {events} events, because the nodes were still busy"),
+            "only as many messages and timers as the task needs",
             format!("{events} events"),
         ),
     }

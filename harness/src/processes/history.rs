@@ -244,8 +244,8 @@ impl<X: Workload> History<X> {
         let end_ms = self.run.end_ms;
         let violation = Violation::of(
             BOUNDED_WORK,
-            format!("{sent} had been sent by {end_ms} ms, and {max_messages} are enough for all the work"),
-            format!("at most {max_messages} messages in a run"),
+            format!("{sent} had been sent by {end_ms} ms, which is over the limit"),
+            format!("at most {} in this run", render::explain::plural(max_messages, "message")),
             sent,
         );
         Err(violation.with_remark_at_ms(end_ms, Lane::WORLD, "the run is stopped: it has too many messages"))

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 
-use check::linearizability::{self, Interval, Limits, Monitor as LinearizabilityMonitor, check};
+use check::linearizability::{self, Counterexample, Interval, Limits, Monitor as LinearizabilityMonitor, check};
 use check::model::{Deterministic, Model};
 use check::{Client, History as Operations};
 use explore::{Verdict, Violation};
@@ -236,15 +236,14 @@ fn unexplained_within<X: LinearizableWorkload>(
     let returned = culprit.returned.expect("a culprit has returned");
     let index = moments[returned.place];
     let happened = format!(
-        "at {} ms {} answered {}'s `{}`, and no order of the operations explains that",
+        "at {} ms, {} responded to {} with `{}`, but no valid order of the operations gives that result",
         ms_of_us(returned.at_us),
         facts[index].node,
         culprit.client,
         linearizability::shortened(&culprit.label)
     );
-    let expected =
-        "an order: each operation somewhere between its request and its answer, each read after the write it saw";
-    let mut violation = Violation::of(X::PROMISE.unwrap_or(LINEARIZABLE), happened, expected, why.describe());
+    let expected = "each operation appears to take effect at one instant between its request and its response";
+    let mut violation = Violation::of(X::PROMISE.unwrap_or(LINEARIZABLE), happened, expected, describe_order(&why));
     // The last answer before the offending request. The diagram would leave it out if no chain of events led from there
     // to here.
     let before = |one: &&Interval| one.returned.is_some_and(|returned| returned.place < culprit.invoked.place);
@@ -254,4 +253,20 @@ fn unexplained_within<X: LinearizableWorkload>(
         violation = violation.because(facts[moments[returned.place]].event);
     }
     Ok(Some((index, violation.with_intervals(move |width| intervals(&why, Size { width, ..Size::default() })))))
+}
+
+/// Describes the order that explains the other responses, and in which the offending operation has no place.
+fn describe_order(why: &Counterexample) -> String {
+    const MAX_LISTED: usize = 5;
+    let others = why.order.iter().filter(|index| **index != why.culprit);
+    let mut labels: Vec<String> =
+        others.map(|index| format!("`{}`", linearizability::shortened(&why.operations[*index].label))).collect();
+    if labels.is_empty() {
+        return "no earlier or concurrent operation explains it".to_owned();
+    }
+    if labels.len() > MAX_LISTED {
+        let left_out = labels.len() - MAX_LISTED;
+        labels.splice(..left_out, ["…".to_owned()]);
+    }
+    format!("it fits nowhere in the order so far: {}", labels.join(", "))
 }

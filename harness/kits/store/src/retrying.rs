@@ -256,9 +256,9 @@ impl<W: RetryingWorkload<Input: fmt::Display>> Monitor<W> for Answered {
         let Some(description) = self.open.values().next() else { return Ok(()) };
         Err(Violation::of(
             ANSWERED_IN_TIME,
-            format!("the store {description}, and the client gets no result"),
-            format!("an answer within {} ms while nothing fails", thousands(W::PATIENCE_MS)),
-            "no answer",
+            format!("the store {description}, but the client gets no result in time"),
+            format!("a result within {} ms, as long as there are no faults", thousands(W::PATIENCE_MS)),
+            "no result",
         ))
     }
 
@@ -273,7 +273,7 @@ impl<W: RetryingWorkload<Input: fmt::Display>> Monitor<W> for Answered {
         let redirects =
             history.iter().filter(|observed| matches!(observed.fact, Fact::Told(output) if W::reply(output).0 == id));
         let actual = format!(
-            "{} from {} ms on got {}, and no result",
+            "the client made {}, starting at {} ms, and got {} but no result",
             plural(attempts.count() as u64, "attempt"),
             thousands(first.at_us / 1_000),
             plural(redirects.count() as u64, "redirect")

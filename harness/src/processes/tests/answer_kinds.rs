@@ -126,7 +126,7 @@ fn a_search_for_linearizability_tells_of_a_wrong_answer_to_a_repeated_request() 
     assert_eq!(facts.iter().position(|fact| monitor.see(n(1), fact).is_err()), Some(3));
     let violation = Linearizable::explain(Violation::default(), &seen(&facts));
     assert_eq!(violation.promise, Some(RIGHT_KIND));
-    assert_eq!(violation.happened, "at 0 ms n1 answered c1#1, which is a read, with `Done`");
+    assert_eq!(violation.happened, "at 0 ms, n1 responded to request c1#1, which is a read, with `Done`");
     assert_eq!(violation.expected, "`Value` for a read");
     assert_eq!(*violation.because, [EventId(2)]);
 }

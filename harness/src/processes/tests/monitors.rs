@@ -233,7 +233,7 @@ fn answers_need_an_order_that_explains_them() {
     let stray = [(0, Asked(Sum(7))), (0, Told(Sum(7))), (0, Told(Sum(7))), (1, Told(Sum(3)))];
     assert_eq!(unexplained(&stray), [None, None], "nobody waits for the last two");
     let stale = [(0, Asked(Sum(7))), (0, Told(Sum(7))), (1, Asked(Sum(0))), (1, Told(Sum(3)))];
-    let words = "at 3 ms n2 answered c0's `read → 3`, and no order of the operations explains that";
+    let words = "at 3 ms, n2 responded to c0 with `read → 3`, but no valid order of the operations gives that result";
     let expected = (words.to_owned(), vec![EventId(1)]);
     assert_eq!(
         unexplained(&stale),

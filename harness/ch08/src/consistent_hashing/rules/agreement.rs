@@ -18,9 +18,9 @@ pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdic
     if others.iter().any(|other| *other != owners) {
         return Err(Violation::of(
             SAME_OWNER,
-            "two instances whose members joined in the same order give some keys different owners",
+            "two instances disagree on the owner of some keys, although the same members joined both in the same order",
             "two instances with the same members and weights give a key the same owner",
-            "the owner depends on something else: most often on a randomly seeded hasher, such as that of HashMap",
+            "the owner depends on something else; a common cause is a randomly seeded hasher, such as HashMap's",
         ));
     }
     let mut backwards = make();
@@ -33,8 +33,8 @@ pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdic
             let other = members_in_words(other);
             return Err(Violation::of(
                 SAME_OWNER,
-                format!("{key} is on {owner}, but on {other} if the members join in the opposite order"),
-                "the same owner, whatever the order of the joins",
+                format!("the owner of key {key} changes if the members join in the opposite order"),
+                "the same owner, whatever order the members join in",
                 format!("{owner} in one instance, and {other} in the other"),
             ));
         }
@@ -53,9 +53,9 @@ pub fn instances_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Ver
     if others.iter().any(|other| other.replicas(few, load.replicas()) != placed) {
         return Err(Violation::of(
             SAME_PLACEMENT,
-            "two instances whose members joined in the same order place some keys on different members",
+            "two instances place some keys differently, although the same members joined both in the same order",
             "two instances with the same members and weights place every key in the same way",
-            "the placement depends on something else: most often on a randomly seeded hasher, such as that of HashMap",
+            "the placement depends on something else; a common cause is a randomly seeded hasher, such as HashMap's",
         ));
     }
     // Without slack, some member is full in nearly every fleet.
@@ -63,9 +63,9 @@ pub fn instances_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Ver
     if others.iter().any(|other| other.assign(load.keys, 0) != assigned) {
         return Err(Violation::of(
             SAME_PLACEMENT,
-            "two instances with the same members assign some keys differently, with 0 % of slack",
+            "two instances with the same members assign some keys differently (with 0 % slack)",
             "two instances with the same members and weights assign the same keys in the same way",
-            "the assignment depends on something else: most often on the iteration order of a HashMap or HashSet",
+            "the assignment depends on something else; a common cause is the iteration order of a HashMap or HashSet",
         ));
     }
     Ok(())

@@ -55,7 +55,7 @@ impl<'a> Round<'a> {
         let fleet = &self.load.fleet;
         let weight = fleet.weight(member);
         let total_weight = fleet.total_weight();
-        format!("{keys} × weight {weight} / total weight {total_weight}, plus {} % of slack, rounded up", self.slack)
+        format!("{keys} × weight {weight} / total weight {total_weight}, plus {} % slack, rounded up", self.slack)
     }
 
     fn key_count(&self, member: Member) -> usize {
@@ -208,7 +208,7 @@ fn rounds_between_changes(
         step.apply(&mut current.fleet, placement);
         if !current.fleet.is_empty() {
             let context = format!(
-                "{}; two keys are assigned after each step. In the end ",
+                "after a series of changes ({}), each followed by an `assign`, ",
                 steps_in_words(&load.fleet, &steps[..=nth])
             );
             let round = Round { context, ..Round::assign(placement, &current, &pair, slack) };
@@ -237,7 +237,7 @@ fn check_bounds(round: &Round, evidence: &mut Evidence) -> Verdict {
             format!("{}`assign` returned {members} for {keys}", round.context),
             "one member for each key",
             format!(
-                "{members}, at a total weight of {} and {} % of slack",
+                "{members} (with a total weight of {} and {} % slack)",
                 round.load.fleet.total_weight(),
                 round.slack
             ),
@@ -249,17 +249,12 @@ fn check_bounds(round: &Round, evidence: &mut Evidence) -> Verdict {
             evidence.count(FULL);
         }
         if *keys > max_keys {
-            let all =
-                round.loads.iter().map(|(member, keys)| format!("{member} {keys} of {}", round.max_keys(*member)));
+            let all = round.loads.iter().map(|(member, keys)| format!("{member} {keys}/{}", round.max_keys(*member)));
             return Err(Violation::of(
                 WITHIN_BOUND,
-                format!(
-                    "{}{member} was assigned {keys} keys, {} more than it may have",
-                    round.context,
-                    keys - max_keys
-                ),
-                format!("at most {max_keys}: {}", round.bound_in_words(*member)),
-                format!("assigned and allowed: {}", all.collect::<Vec<_>>().join(", ")),
+                format!("{}{member} was assigned {keys} keys, {} more than its bound", round.context, keys - max_keys),
+                format!("at most {max_keys} ({})", round.bound_in_words(*member)),
+                format!("keys/bound of each member: {}", all.collect::<Vec<_>>().join(", ")),
             ));
         }
     }
@@ -288,12 +283,16 @@ fn check_overflow(round: &Round, lists: &[Vec<Member>], evidence: &mut Evidence)
                 let context = &round.context;
                 return Err(Violation::of(
                     ONLY_OVERFLOW,
-                    format!("{context}{key} was assigned to {member}, although {other} comes before it and has room"),
+                    format!("{context}key {key} was assigned to {member}, skipping {other}, which is not full"),
                     format!(
-                        "{key} on {other}: its list is {}, and only full members are skipped",
+                        "a key skips only full members in its list of replicas, which here is {}",
                         members_in_words(list)
                     ),
-                    format!("{other} has {keys} and may have {max_keys}: {}", round.bound_in_words(*other)),
+                    format!(
+                        "{other} has {}, and its bound is {max_keys} ({})",
+                        plural(keys as u64, "key"),
+                        round.bound_in_words(*other)
+                    ),
                 ));
             }
         }

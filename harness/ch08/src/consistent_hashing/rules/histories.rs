@@ -274,7 +274,7 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
     });
     let asked = match kind {
         Kind::Replicas(count) => format!("for {}", plural(*count as u64, "replica")),
-        Kind::Assign(slack) => format!("to assign {} with {slack} % of slack", plural(chosen.len() as u64, "key")),
+        Kind::Assign(slack) => format!("to assign {} with {slack} % slack", plural(chosen.len() as u64, "key")),
     };
     let mut before = Fleet::default();
     let (early, late) = steps.split_at(steps_done.saturating_sub(4));
@@ -285,8 +285,10 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
     let late = steps_in_words(&before, late);
     Err(Violation::of(
         NO_TRACE,
-        format!("{key} is on {old} after step {steps_done}, and on {new} in a new instance with the same fleet"),
-        "the same answer from the same fleet, whatever came before and in whichever order it joined or was asked",
-        format!("two answers when asked {asked} in {fleet}, after: {late}"),
+        format!(
+            "after step {steps_done}, key {key} is on {old}, but a new instance with the same fleet puts it on {new}"
+        ),
+        "the same fleet gives the same result, whatever the earlier joins, leaves and queries were",
+        format!("different results when asked {asked} in {fleet}; the last steps were: {late}"),
     ))
 }

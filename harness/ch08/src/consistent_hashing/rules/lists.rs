@@ -48,7 +48,9 @@ pub(super) fn check_replicas(holders: &[Member], fleet: &Fleet, key: &str, count
         more if more > wanted => (wrong_length_title, plural(more as u64, "member")),
         0 => (wrong_length_title, "no member".to_owned()),
         fewer if fewer < wanted => (wrong_length_title, format!("only {}", plural(fewer as u64, "member"))),
-        _ if holders.iter().all(|member| different.contains(member)) => (REPLICAS_APART, "a member twice".to_owned()),
+        _ if holders.iter().all(|member| different.contains(member)) => {
+            (REPLICAS_APART, "the same member twice".to_owned())
+        }
         _ => (ONLY_MEMBERS, "a member that is not in the fleet".to_owned()),
     };
     // Nobody finds by eye who is missing in a long list.
@@ -60,7 +62,7 @@ pub(super) fn check_replicas(holders: &[Member], fleet: &Fleet, key: &str, count
     };
     Err(Violation::of(
         title,
-        format!("asked for {replicas} of {key}, your code returned {returned}"),
+        format!("when asked for {replicas} of key {key}, your code returned {returned}"),
         format!("{} of the fleet", plural(wanted as u64, "different member")),
         actual,
     ))
@@ -86,12 +88,8 @@ pub fn begin_alike(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict
                 let replicas = plural(count as u64, "replica");
                 return Err(Violation::of(
                     SAME_BEGINNING,
-                    format!(
-                        "{replicas} of {key} are on {}, all of them on {}",
-                        members_in_words(some),
-                        members_in_words(all)
-                    ),
-                    format!("{}, which is how the full list begins", members_in_words(&all[..count])),
+                    format!("the list for {replicas} of key {key} is not a prefix of its full list of replicas"),
+                    format!("{}, because the full list is {}", members_in_words(&all[..count]), members_in_words(all)),
                     members_in_words(some),
                 ));
             }
@@ -112,8 +110,8 @@ pub fn few_are_enough(make: &Make, load: &Load, evidence: &mut Evidence) -> Verd
     let keys = plural(u64::from(load.keys.count), "key");
     Err(Violation::of(
         if load.fleet.is_empty() { FEW_MEMBERS } else { ONE_MEMBER_EACH },
-        format!("{keys} were assigned to {}, and the answer has {}", load.fleet, assigned.len()),
-        format!("{} in the answer", plural(wanted as u64, "member")),
+        format!("`assign` returned a list of the wrong length for {keys} in {}", load.fleet),
+        plural(wanted as u64, "member"),
         plural(assigned.len() as u64, "member"),
     ))
 }

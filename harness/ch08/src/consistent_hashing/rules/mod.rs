@@ -13,7 +13,7 @@ pub mod moves;
 pub mod shares;
 
 // The titles of the sentences of the contract that have no check of their own.
-const NO_TRACE: &str = "An answer depends only on the members and their weights";
+const NO_TRACE: &str = "The placement depends only on the members and their weights";
 const ENOUGH_REPLICAS: &str = "A key has as many replicas as were asked for";
 const ONLY_MEMBERS: &str = "Only members of the fleet hold keys";
 const ONE_MEMBER_EACH: &str = "Each key is assigned to one member";

@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 
 use explore::{Evidence, Verdict, Violation};
-use render::explain::plural;
 
 use super::evidence::{MOVED, PLACED};
 use super::{DIRECTION, NO_CHANGE, ONLY_MEMBERS};
@@ -39,16 +38,19 @@ pub fn few_move(make: &Make, change: &Change, evidence: &mut Evidence) -> Verdic
             Some((key, [before, after].map(|list| &list[..list.len().min(count)])))
         });
         if let Some((key, [before, after])) = wrong.next() {
-            let many = plural(1 + wrong.count() as u64, "key");
+            let many = 1 + wrong.count();
             let all = checked.len();
-            let what = if before == after { "stayed that should have moved" } else { "moved that should have stayed" };
+            let has_moved = before != after;
+            let what = if has_moved { "moved but should have stayed" } else { "stayed but should have moved" };
             let title = violation_title(*step, &old, before, after);
             let [before, after] = [before, after].map(members_in_words);
+            let example =
+                if has_moved { format!("moved from {before} to {after}") } else { format!("stayed on {after}") };
             return Err(Violation::of(
                 title,
-                format!("{many} of {all} {what}, such as {key} from {before} to {after}"),
+                format!("{many} of {all} keys {what}"),
                 describe_allowed_moves(*step, &old),
-                format!("{key} was on {before} before and is on {after} after it"),
+                format!("for example, key {key} {example}"),
             ));
         }
         before = after;
@@ -89,10 +91,12 @@ fn describe_allowed_moves(step: Step, fleet: &Fleet) -> String {
     let member = step.member();
     match (fleet.weight(member), step.weight()) {
         (0, 0) => format!("{member} is not in the fleet, so no key moves"),
-        (0, _) => format!("a key stays where it is, or {member} replaces one member"),
-        (_, 0) => format!("one other member replaces {member} where it held a key, and nothing else changes"),
-        (old, new) if new > old => format!("the weight of {member} grows from {old} to {new}, so only it gains keys"),
-        (old, new) if new < old => format!("the weight of {member} shrinks from {old} to {new}, so only it loses keys"),
-        (_, new) => format!("the weight of {member} stays {new}, so no key moves"),
+        (0, _) => format!("when {member} joins, each key stays where it is, or one of its replicas moves to {member}"),
+        (_, 0) => format!("when {member} leaves, only the replicas that it held move to other members"),
+        (old, new) if new > old => format!("{member}'s weight grows from {old} to {new}, so only {member} gains keys"),
+        (old, new) if new < old => {
+            format!("{member}'s weight shrinks from {old} to {new}, so only {member} loses keys")
+        }
+        (_, new) => format!("{member}'s weight stays at {new}, so no key moves"),
     }
 }

@@ -35,7 +35,7 @@ pub fn is_even(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict {
     // name is used in two tries.
     (1..=10).try_for_each(|nth| {
         let fleet = Fleet((nth * 100..).zip(load.fleet.0.values().copied()).collect());
-        let renamed = format!("with the members renamed to {} and upwards, ", Member(nth * 100));
+        let renamed = format!("with the members renumbered from {}, ", Member(nth * 100));
         load_errors(make, &Load { fleet, ..*load }, &renamed, evidence).map(drop)
     })
 }
@@ -71,7 +71,9 @@ fn load_errors(make: &Make, load: &Load, context: &str, evidence: &mut Evidence)
         let min_keys = fair * MIN_PERCENT / 100;
         let max_keys = (fair * MAX_PERCENT).div_ceil(100);
         if !(min_keys..=max_keys).contains(&owns) {
-            let share = |member| format!("{member} {} of {}", thousands(owned(member)), thousands(fair_share(member)));
+            let share = |member| {
+                format!("{member} owns {} (fair: {})", thousands(owned(member)), thousands(fair_share(member)))
+            };
             // Of a large fleet, the members that are furthest off say the most.
             let mut members = Vec::from_iter(load.fleet.members());
             members.sort_by_key(|member| Reverse(owned(*member).abs_diff(fair_share(*member))));
@@ -82,11 +84,16 @@ fn load_errors(make: &Make, load: &Load, context: &str, evidence: &mut Evidence)
             let are_alike = members.iter().all(|other| load.fleet.weight(*other) == weight);
             return Err(Violation::of(
                 if are_alike { EVEN_SPREAD } else { WEIGHTS },
-                format!("{context}{member} owns {} keys, {} % of its fair share", thousands(owns), owns * 100 / fair),
                 format!(
-                    "{min_keys} to {max_keys} keys: a fair share is {keys} × weight {weight} / total weight {total} = {fair}"
+                    "{context}{member} owns {} keys, which is {} % of its fair share",
+                    thousands(owns),
+                    owns * 100 / fair
                 ),
-                format!("owned and fair share, furthest off first: {shown}{more}"),
+                format!(
+                    "{min_keys} to {max_keys} keys; its fair share is {fair} ({keys} keys × weight {weight} / total \
+                     weight {total})"
+                ),
+                format!("furthest off: {shown}{more}"),
             ));
         }
         errors.push(owns.abs_diff(fair) * 100 / fair);

@@ -139,6 +139,11 @@ impl Workload for Banking {
         MAX_CRASHES
     }
 
+    fn reworded(Ask(Transfer { client, postings, .. }): &Ask) -> Option<String> {
+        let accounts: Vec<_> = postings.iter().map(|it| format!("{} at {}", it.account, it.branch)).collect();
+        Some(format!("is asked by client {} for a transfer (accounts {})", client + 1, list_in_words(&accounts)))
+    }
+
     /// Correct nodes may retry often for each of hundreds of transfers.
     fn most_events(_: &Run) -> u64 {
         1_000_000

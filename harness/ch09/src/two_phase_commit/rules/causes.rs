@@ -15,7 +15,7 @@ use crate::two_phase_commit::world::{Banking, BranchView, coordinator};
 
 /// The name of a transfer in a report. The description of a violation about the transfer begins with it.
 pub fn transfer_name(Transfer { client, reference, postings }: &Transfer) -> String {
-    format!("transfer {reference} of client {} (account {})", client + 1, postings[0].account)
+    format!("client {}'s transfer {reference} (account {})", client + 1, postings[0].account)
 }
 
 /// If the last fact changed a balance, adds the previous change of that balance.

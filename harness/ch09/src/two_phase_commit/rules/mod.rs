@@ -106,12 +106,10 @@ fn commits_between_faults(history: &History) -> Verdict {
         let Some(end) = answer_or_crash(history, index, transfer).filter(|end| is_abort(end)) else { continue };
         let is_disturbed = |fault| may_disturb(history, fault, requested.at_ms(), end.at_ms());
         if !postings.iter().any(Posting::is_refused) && !history.faults.iter().any(is_disturbed) {
-            let happened = format!(
-                "transfer {reference} of client {} was aborted, although nothing went wrong meanwhile",
-                client + 1
-            );
-            let actual = format!("aborted, {} ms after its request", end.at_ms() - requested.at_ms());
-            let violation = Violation::of(COMMIT, happened, "committed, because no branch may refuse it", actual);
+            let happened =
+                format!("client {}'s transfer {reference} was aborted, although no fault affected it", client + 1);
+            let actual = format!("`Aborted`, {} ms after the request", end.at_ms() - requested.at_ms());
+            let violation = Violation::of(COMMIT, happened, "`Committed`, because no branch may refuse it", actual);
             return Err(violation.by_fine_print("Needless aborts").because(requested.event).at(end.event));
         }
     }
@@ -175,9 +173,12 @@ fn answers_in_time(history: &History) -> Verdict {
             let to_the_end_ms = history.run.end_ms.saturating_sub(requested.at_ms());
             let violation = Violation::of(
                 ANSWERED,
-                format!("transfer {reference} of client {} was not answered in time", client + 1),
-                format!("an answer within {} ms, since the coordinator was up all the time", thousands(ANSWER_MS)),
-                format!("none in the {} ms after its request", thousands(end.unwrap_or(to_the_end_ms))),
+                format!("client {}'s transfer {reference} got no response in time", client + 1),
+                format!(
+                    "a response within {} ms, because the coordinator was up for all of that time",
+                    thousands(ANSWER_MS)
+                ),
+                format!("no response for {} ms after the request", thousands(end.unwrap_or(to_the_end_ms))),
             );
             let due_ms = requested.at_ms() + ANSWER_MS;
             let lane = Lane::from(requested.node);
@@ -221,9 +222,11 @@ fn nobody_guesses(history: &History, evidence: &mut Evidence) -> Verdict {
     let since_ms = thousands(crash_ms);
     Err(Violation::of(
         NO_GUESSING,
-        format!("{branch} stopped being in doubt while the coordinator was down and every branch was in doubt"),
-        "it stays in doubt until it hears from a node that knows the outcome, and no node that is up knows it",
-        format!("a doubt ended at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
+        format!(
+            "{branch} stopped waiting for the decision while the coordinator was down and no branch knew the outcome"
+        ),
+        "a branch stays in doubt until it hears from a node that knows the outcome",
+        format!("its `in_doubt` dropped at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
     )
     .because(crash)
     .at(guess.event))
@@ -257,11 +260,11 @@ pub fn logs_are_cut(history: &History, evidence: &mut Evidence) -> Verdict {
         let accounts = changed_account_count(history, node);
         let max_bytes = SETTLED_BYTES + SETTLED_BYTES_AN_ACCOUNT * accounts;
         if *records > SETTLED_RECORDS || *bytes > max_bytes {
-            let end_ms = thousands(history.run.end_ms);
+            let responses = plural(answers as u64, "response");
             let each = format!("{SETTLED_BYTES_AN_ACCOUNT} × {}", plural(accounts as u64, "account"));
             let violation = Violation::of(
                 if *records > SETTLED_RECORDS { LOG_CUT } else { SMALL_DISKS },
-                format!("{node}'s disk is not small again by {end_ms} ms, after {}", plural(answers as u64, "answer")),
+                format!("{node} still has too much on its disk at the end of the run, after {responses} to clients"),
                 format!("at most {SETTLED_RECORDS} records and {max_bytes} bytes ({SETTLED_BYTES} + {each})"),
                 format!("{} and {} bytes", plural(*records as u64, "record"), thousands(*bytes as u64)),
             )

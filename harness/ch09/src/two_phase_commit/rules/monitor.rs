@@ -107,7 +107,9 @@ impl Monitor<Banking> for TransferMonitor {
     fn settled(&self) -> Verdict {
         self.nobody_in_doubt()?;
         match self.transfers.iter().position(|tracked| tracked.answer.is_none() && !tracked.is_disconnected) {
-            Some(index) => Err(self.violation(ANSWERED, index, "has no answer yet", "one")),
+            Some(index) => {
+                Err(self.violation(ANSWERED, index, "still has no response", "a response: `Committed` or `Aborted`"))
+            }
             None => self.overdue(),
         }
     }
@@ -162,11 +164,11 @@ impl ExpectedBalance {
         if (min..=max).contains(&balance) {
             return Ok(());
         }
-        let sum = if min == max { min.to_string() } else { format!("from {min} to {max}") };
+        let sum = if min == max { min.to_string() } else { format!("between {min} and {max}") };
         Err(Violation::of(
             BALANCES,
-            format!("account {account} of {branch} ends at {balance}, which does not match the answers"),
-            format!("the sum of the committed transfers: {sum}"),
+            format!("the final balance of account {account} at {branch} does not match what the clients were told"),
+            format!("{sum} (the sum of the committed transfers)"),
             balance.to_string(),
         ))
     }
@@ -212,14 +214,14 @@ impl TransferMonitor {
                 return Ok(());
             }
             _ if !matches!(self.property, Property::Truth | Property::Sums) => return Ok(()),
-            Some(_) => "was already answered",
-            None => "was not asked for over this connection",
+            Some(_) => "it already had one",
+            None => "it had not requested that transfer on this connection",
         };
         Err(Violation::of(
             TRUTH,
-            format!("client {} got an answer about its transfer {reference}, which {why}", client + 1),
-            "one answer to each transfer, and after a crash no answer to transfers from before it",
-            format!("`{outcome}`"),
+            format!("client {} got a response for transfer {reference}, although {why}", client + 1),
+            "one response per transfer, and none for a transfer that was requested before the coordinator crashed",
+            format!("`{outcome:?}`"),
         ))
     }
 
@@ -240,16 +242,16 @@ impl TransferMonitor {
                 *sums.entry(posting.account).or_default() += i128::from(times) * i128::from(posting.cents);
                 if !(0..=1).contains(&times) {
                     let happened = format!("was applied {times} times at {branch}");
-                    return Err(self.violation(ONCE, index, &happened, "applied at most once at each branch"));
+                    return Err(self.violation(ONCE, index, &happened, "each branch applies a transfer at most once"));
                 }
                 // *A commit stays* lets a crash undo a commit if the branch is in doubt about it again.
                 if times < before && now.in_doubt == 0 {
-                    let happened = format!("had been applied at {branch}, and then was undone");
+                    let happened = format!("was applied at {branch}, but later undone");
                     return Err(self.violation(
                         COMMIT_STAYS,
                         index,
                         &happened,
-                        "what was added to a balance stays there",
+                        "a transfer stays applied, unless a crash puts the branch back in doubt about it",
                     ));
                 }
             }
@@ -259,8 +261,8 @@ impl TransferMonitor {
             None => Ok(()),
             Some((account, balance)) => Err(Violation::of(
                 BALANCES,
-                format!("account {account} of {branch} holds {balance}, and no transfers add up to that"),
-                "the sum of committed transfers, each applied once",
+                format!("account {account} at {branch} has a balance that its transfers do not add up to"),
+                "the sum of the committed transfers, each applied once",
                 balance.to_string(),
             )),
         }
@@ -287,9 +289,9 @@ impl TransferMonitor {
             let (more, ahead) = first.max((count, branch));
             if fewer != more {
                 let happened = format!(
-                    "got no answer; of such transfers on its accounts, {behind} applied {fewer} and {ahead} {more}"
+                    "got no response; of the transfers like it, {behind} applied {fewer}, but {ahead} applied {more}"
                 );
-                let expected = "each applied at all of its branches or at none of them";
+                let expected = "even without a response, a transfer is applied at all of its branches or at none";
                 return Err(self.violation(ALL_OR_NONE, index, &happened, expected));
             }
         }
@@ -301,13 +303,14 @@ impl TransferMonitor {
     fn check_outcome(&self, index: usize) -> Verdict {
         let tracked = &self.transfers[index];
         if tracked.is_refused() && tracked.is_committed() {
-            return Err(self.violation(REFUSAL, index, "was committed with a frozen account", "aborted"));
+            let happened = "was committed, although one of its accounts is frozen";
+            return Err(self.violation(REFUSAL, index, happened, "the response `Aborted`"));
         }
         if !tracked.is_refused() && !tracked.is_committed() && index >= self.skipped {
             let (title, fate) =
-                if tracked.answer.is_some() { (COMMIT, "was aborted") } else { (ANSWERED, "got no answer") };
-            let happened = format!("{fate}, although nothing went wrong meanwhile");
-            return Err(self.violation(title, index, &happened, "the answer `committed`"));
+                if tracked.answer.is_some() { (COMMIT, "was aborted") } else { (ANSWERED, "got no response") };
+            let happened = format!("{fate}, although no fault affected it");
+            return Err(self.violation(title, index, &happened, "the response `Committed`"));
         }
         Ok(())
     }
@@ -347,9 +350,12 @@ impl TransferMonitor {
         if applied.is_empty() || missing.is_empty() {
             return Ok(());
         }
-        let happened =
-            format!("was not applied at {}, although it was at {}", list_in_words(&missing), list_in_words(&applied));
-        Err(self.violation(ALL_OR_NONE, index, &happened, "applied at all of its branches or at none of them"))
+        let happened = format!(
+            "was not applied at {}, although it was applied at {}",
+            list_in_words(&missing),
+            list_in_words(&applied)
+        );
+        Err(self.violation(ALL_OR_NONE, index, &happened, "either all of its branches apply it, or none does"))
     }
 
     fn check_truth(&self, index: usize) -> Verdict {
@@ -357,12 +363,17 @@ impl TransferMonitor {
         let Branches { applied, missing } = self.branches_of(index);
         // If it is applied at some branches and not at others, the broken property is atomicity.
         let fate = match answer {
-            Outcome::Aborted if !applied.is_empty() && missing.is_empty() => "everywhere",
-            Outcome::Committed if applied.is_empty() && !missing.is_empty() => "nowhere",
+            Outcome::Aborted if !applied.is_empty() && missing.is_empty() => "it was applied",
+            Outcome::Committed if applied.is_empty() && !missing.is_empty() => "no branch applied it",
             _ => return Ok(()),
         };
-        let happened = format!("was answered as {answer} by {}, and was applied {fate}", coordinator());
-        Err(self.violation(TRUTH, index, &happened, "the outcome that its client is told, forever"))
+        let happened = format!("was reported as {answer} by {}, but {fate}", coordinator());
+        Err(self.violation(
+            TRUTH,
+            index,
+            &happened,
+            "the outcome that the client is told is final, and every branch follows it",
+        ))
     }
 
     fn check_unanimity(&self, index: usize) -> Verdict {
@@ -382,9 +393,14 @@ impl TransferMonitor {
             return Ok(());
         };
         let (title, why) =
-            if tracked.is_refused() { (REFUSAL, ": its account is frozen at a branch") } else { (ALL_AGREE, "") };
-        let happened = format!("was {fate} without a yes from {}{why}", list_in_words(&without_yes));
-        Err(self.violation(title, index, &happened, "aborted, and applied nowhere"))
+            if tracked.is_refused() { (REFUSAL, ", although one of its accounts is frozen") } else { (ALL_AGREE, "") };
+        let happened = format!("was {fate} without a yes vote from {}{why}", list_in_words(&without_yes));
+        Err(self.violation(
+            title,
+            index,
+            &happened,
+            "without a yes vote from every branch, the transfer is not committed, and no branch applies it",
+        ))
     }
 
     fn check_progress(&self, index: usize) -> Verdict {
@@ -395,29 +411,26 @@ impl TransferMonitor {
         self.check_atomicity(index)?;
         let missing = self.branches_of(index).missing;
         let (title, fate) = match tracked.answer {
-            None => (ANSWERED, format!("got no answer from {}", coordinator())),
+            None => (ANSWERED, format!("got no response from {}", coordinator())),
             Some(Outcome::Aborted) => (COMMIT, format!("was aborted by {}", coordinator())),
             Some(Outcome::Committed) if missing.is_empty() => return Ok(()),
             Some(Outcome::Committed) => {
-                (TRUTH, format!("was answered as committed, but not applied at {}", list_in_words(&missing)))
+                (TRUTH, format!("was reported as committed but not applied at {}", list_in_words(&missing)))
             }
         };
-        let happened = format!("{fate}, although nothing went wrong meanwhile and no branch may refuse it");
-        Err(self.violation(title, index, &happened, "the answer `committed`, and applied at all of its branches"))
+        let happened = format!("{fate}, although no fault affected it");
+        let expected = "no branch may refuse it, so the response is `Committed` and all of its branches apply it";
+        Err(self.violation(title, index, &happened, expected))
     }
 
     fn nobody_in_doubt(&self) -> Verdict {
         let Some((branch, view)) = self.views.iter().find(|(_, view)| view.in_doubt > 0) else { return Ok(()) };
         Err(Violation::of(
             NO_DOUBT,
-            format!("{branch} is still in doubt when the time to settle is up"),
-            format!(
-                "no branch is in doubt after {} ms in which there is no fault and no answer is due",
-                thousands(SETTLE_MS)
-            ),
-            format!("{branch} is in doubt about {}", plural(view.in_doubt as u64, "transfer")),
-        )
-        .by_fine_print("Settled"))
+            format!("{branch} is still in doubt at the deadline"),
+            format!("no branch is in doubt after {} ms with no faults and no response due", thousands(SETTLE_MS)),
+            format!("its `in_doubt` still counts {}", plural(view.in_doubt as u64, "transfer")),
+        ))
     }
 
     /// A violation about one transfer, with all that is known of it.
@@ -432,18 +445,18 @@ impl TransferMonitor {
         let parts = shown.map(|Posting { branch, account, cents }| {
             let view = self.views.get(branch).cloned().unwrap_or_default();
             let holds = view.balances.get(account).unwrap_or(&0);
-            let doubt = if view.in_doubt > 0 { " (in doubt)" } else { "" };
-            format!("{branch} should add {cents:+} and holds {holds}{doubt}")
+            let doubt = if view.in_doubt > 0 { "; in doubt" } else { "" };
+            format!("{branch} has balance {holds} (its part: {cents:+}{doubt})")
         });
         let parts: Vec<String> = parts.collect();
         let more = match postings.len() - parts.len() {
             0 => String::new(),
-            others => format!(", and {others} more"),
+            others => format!(", and {others} more like these"),
         };
         let answer = match answer {
-            Some(outcome) => format!("the client was told: {outcome}"),
-            None if *is_disconnected => "the coordinator crashed before it answered".to_owned(),
-            None => "the client was told nothing".to_owned(),
+            Some(outcome) => format!("the client was told `{outcome:?}`"),
+            None if *is_disconnected => "the coordinator crashed before it responded".to_owned(),
+            None => "the client got no response".to_owned(),
         };
         Violation::of(
             title,

@@ -19,7 +19,7 @@ pub const NETWORK: &str = "a_bad_network_breaks_no_promise";
 // The titles of the sentences of the contract that have no check of their own.
 pub const ALL_OR_NONE: &str = "A transfer is applied at all of its branches or at none";
 pub const NO_DOUBT: &str = "No branch stays in doubt";
-pub const ANSWERED: &str = "Every transfer is answered in time";
+pub const ANSWERED: &str = "Every transfer gets a response in time";
 pub const ALL_AGREE: &str = "A transfer is committed only if every branch has voted yes";
 pub const COMMIT_STAYS: &str = "What was added to a balance stays there";
 pub const BALANCES: &str = "A balance is the sum of the committed transfers";

@@ -25,7 +25,7 @@ pub const CONTRADICTED: &str = "a correct node delivers a broadcast for which a 
 
 // The titles of the sentences of the contract that have no check of their own.
 const ONE_READY: &str = "No two correct nodes send Ready for different values";
-const NO_FORGED_VOTE: &str = "A correct node votes for no forged broadcast";
+const NO_FORGED_VOTE: &str = "A correct node never votes for a forged broadcast";
 
 type History = processes::History<Broadcasting>;
 
@@ -67,7 +67,7 @@ pub fn no_forgery(history: &History, evidence: &mut Evidence) -> Verdict {
 
 /// A run with too many messages is stopped early. This reports that cause, before a missing delivery is blamed.
 fn within_message_limit(history: &History) -> Verdict {
-    let expected = "at most one Init, one Echo and one Ready of a broadcast from each correct node to each node";
+    let expected = "for each broadcast, a correct node sends each node at most one Init, one Echo and one Ready";
     history.check_message_limit().map_err(|violation| Violation { expected: expected.to_owned(), ..violation })
 }
 
@@ -119,39 +119,39 @@ fn delivered_in_time(
         |node: &&NodeId| !with_this_value().any(|(observed, _)| observed.node == **node && observed.at_ms() <= due_ms);
     let Some(node) = correct.iter().find(is_late).filter(|_| due_ms <= history.run.end_ms) else { return Ok(()) };
     let what = if with_this_value().count() == deliveries.len() {
-        broadcast.to_string()
+        format!("broadcast {broadcast}")
     } else {
-        format!("{broadcast} = {value}")
+        format!("value {value} for broadcast {broadcast}")
     };
     let actual = match &deliveries[..] {
-        [] => format!("nobody has delivered {broadcast}"),
+        [] => "no node has delivered it".to_owned(),
         [(early, _), _, _, .., (late, _)] if with_this_value().count() == deliveries.len() => {
             let nodes = Vec::from_iter(BTreeSet::from_iter(deliveries.iter().map(|(observed, _)| observed.node)));
-            format!("delivered by {}, from {} ms to {} ms", list_in_words(&nodes), early.at_ms(), late.at_ms())
+            format!("{} delivered it between {} ms and {} ms", list_in_words(&nodes), early.at_ms(), late.at_ms())
         }
         _ => {
             let each = deliveries.iter().map(|(observed, delivery)| {
-                format!("{}: {} at {} ms", observed.node, delivery.value, observed.at_ms())
+                format!("{} delivered {} at {} ms", observed.node, delivery.value, observed.at_ms())
             });
             Vec::from_iter(each).join("; ")
         }
     };
-    let since = match history.run.heal_ms {
-        heal_ms if heal_ms > at_ms => format!("of {heal_ms} ms, when the network counts as stable"),
-        _ => "after that".to_owned(),
-    };
+    let heal_ms = history.run.heal_ms;
+    let counts_from_stable = heal_ms > at_ms;
+    let since =
+        if counts_from_stable { format!("the network becoming stable at {heal_ms} ms") } else { "that".to_owned() };
     let violation = Violation::of(
         title,
         format!("{node} had not delivered {what} by {due_ms} ms, although {first} {did} it at {at_ms} ms"),
         format!(
-            "delivered by every correct node ({} of {}) within {SOON_MS} ms {since}",
+            "every correct node ({} of {}) delivers it within {SOON_MS} ms of {since}",
             correct.len(),
             describe_cluster(history)
         ),
         actual,
     )
-    .because(cause)
-    .by_fine_print("Stable");
+    .because(cause);
+    let violation = if counts_from_stable { violation.by_fine_print("Stable") } else { violation };
     Err(history.missing(violation, *node, format!("has not delivered {broadcast} = {value} in time")))
 }
 

@@ -29,12 +29,12 @@ impl Monitor<Broadcasting> for Agreement {
         // A second delivery at the same node is left to `DeliveredOnce`.
         let value = *delivered.entry(node).or_insert(*value);
         let Some((other, first)) = delivered.iter().find(|(_, other)| **other != value) else { return Ok(()) };
-        let all: Vec<String> = delivered.iter().map(|(node, value)| format!("{node}: {value}")).collect();
+        let all: Vec<String> = delivered.iter().map(|(node, value)| format!("{value} at {node}")).collect();
         Err(Violation::of(
             AGREEMENT,
-            format!("{other} delivered {broadcast} = {first}, and {node} delivered {broadcast} = {value}"),
-            format!("one value of {broadcast}, whatever {} has told each node", broadcast.origin),
-            all.join("; "),
+            format!("{other} delivered value {first} for broadcast {broadcast}, but {node} delivered value {value}"),
+            format!("the same value at every correct node, whatever {} has told each of them", broadcast.origin),
+            all.join(", "),
         ))
     }
 }
@@ -54,9 +54,12 @@ impl Monitor<Broadcasting> for OneReady {
         }
         Err(Violation::of(
             ONE_READY,
-            format!("{other} sent Ready {broadcast} = {first}, and {from} sent {node} Ready {broadcast} = {value}"),
-            format!("Ready for one value of {broadcast}, so that liars can't get two values delivered"),
-            format!("{other}: {first}; {from}: {value}"),
+            format!(
+                "{other} sent a Ready with value {first} for broadcast {broadcast}, but {from} sent {node} one with \
+                 value {value}"
+            ),
+            "correct nodes send Ready for only one value, so that liars can't get two values delivered",
+            format!("{first} from {other}, {value} from {from}"),
         ))
     }
 }
@@ -84,10 +87,10 @@ impl Monitor<Broadcasting> for NoForgery {
             }
             Fact::Told(Deliver { broadcast, value }) => (None, "delivered", broadcast, value),
             Fact::Heard { from, message: Message::Echo(broadcast, value) } => {
-                (Some(from), "an Echo for", broadcast, value)
+                (Some(from), "an Echo with", broadcast, value)
             }
             Fact::Heard { from, message: Message::Ready(broadcast, value) } => {
-                (Some(from), "a Ready for", broadcast, value)
+                (Some(from), "a Ready with", broadcast, value)
             }
             _ => return Ok(()),
         };
@@ -95,8 +98,11 @@ impl Monitor<Broadcasting> for NoForgery {
         let (why, expected) = match self.requested.get(broadcast) {
             _ if self.liars.contains(&origin) => return Ok(()),
             Some(wanted) if wanted == value => return Ok(()),
-            Some(wanted) => (format!("been asked for {wanted}"), format!("{broadcast} = {wanted}")),
-            None => (format!("not been asked for {broadcast}"), format!("no vote for {broadcast}, and no delivery")),
+            Some(wanted) => (format!("was asked to broadcast {wanted}"), format!("value {wanted}")),
+            None => (
+                "had not been asked to make that broadcast".to_owned(),
+                "no vote and no delivery before the origin is asked to broadcast".to_owned(),
+            ),
         };
         let (title, did) = match voter {
             Some(voter) => (NO_FORGED_VOTE, format!("{voter} sent {node} {did}")),
@@ -104,9 +110,9 @@ impl Monitor<Broadcasting> for NoForgery {
         };
         Err(Violation::of(
             title,
-            format!("{did} {value} in the name of {origin}, which is not a liar and had {why}"),
+            format!("{did} value {value} for broadcast {broadcast}, but {origin} is not a liar and {why}"),
             expected,
-            format!("{broadcast} = {value}"),
+            format!("value {value}"),
         ))
     }
 }
@@ -123,9 +129,9 @@ impl Monitor<Broadcasting> for DeliveredOnce {
         let Some(first) = self.delivered.insert((node, *broadcast), *value) else { return Ok(()) };
         Err(Violation::of(
             DELIVERED_ONCE,
-            format!("{node} delivered {broadcast} = {first}, and then {broadcast} = {value}"),
-            format!("one delivery of {broadcast}"),
-            format!("{first}, and then {value}"),
+            format!("{node} delivered broadcast {broadcast} twice"),
+            "at most one delivery of each broadcast",
+            format!("value {first}, and then value {value}"),
         ))
     }
 }
@@ -163,9 +169,9 @@ impl Monitor<Broadcasting> for OneVote {
         let Some(before) = self.votes.insert((*from, node, broadcast, kind), *message) else { return Ok(()) };
         Err(Violation::of(
             VOTES_ONCE,
-            format!("{from} sent {node} {before:?}, and then {message:?}"),
-            format!("at most one {} of {broadcast} from {from} to each node", message.kind()),
-            format!("{before:?} and {message:?}"),
+            format!("{from} sent {node} a second {} for broadcast {broadcast}", message.kind()),
+            format!("a correct node sends each node at most one {} per broadcast", message.kind()),
+            format!("{before:?}, and then {message:?}"),
         ))
     }
 }
@@ -200,13 +206,13 @@ impl Monitor<Broadcasting> for Delivery {
             let Some(node) = self.correct.difference(delivered).next() else { continue };
             let title = if delivered.is_empty() { VALIDITY } else { TOTALITY };
             let (why, actual) = match &Vec::from_iter(delivered)[..] {
-                [] => (format!("{} was asked to broadcast", broadcast.origin), "nobody has delivered it".to_owned()),
+                [] => (format!("{} was asked to broadcast", broadcast.origin), "no node has delivered it".to_owned()),
                 nodes => (format!("{} has delivered", nodes[0]), format!("delivered by {}", list_in_words(nodes))),
             };
             return Err(Violation::of(
                 title,
-                format!("{node} has never delivered {broadcast}, which {why}"),
-                format!("{broadcast} delivered by every correct node within {SOON_MS} ms"),
+                format!("{node} never delivered broadcast {broadcast}, which {why}"),
+                format!("every correct node delivers it within {SOON_MS} ms"),
                 actual,
             ));
         }

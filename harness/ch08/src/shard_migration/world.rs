@@ -230,6 +230,11 @@ impl Workload for Moving {
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::shard_migration());
 
+    fn reworded(event: &Event) -> Option<String> {
+        let words = "is assigned all shards, which are then reassigned to the next group, starting";
+        matches!(event, Event::Exchange(1)).then(|| words.to_owned())
+    }
+
     /// No message is lost or late before stage 4.
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
         stage >= 4 && retrying::is_one_at_a_time(history) && has_news_in_time(history)

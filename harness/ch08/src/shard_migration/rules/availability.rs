@@ -32,8 +32,8 @@ pub fn stays(history: &History) -> Verdict {
             let last = history.facts[..index].iter().rfind(|observed| observed.node == node);
             return Err(Violation::of(
                 STAYS,
-                format!("{node} has {shard} and should keep it, but no longer serves it"),
-                "a shard is served without a break until any group is told that it has a new owner",
+                format!("{node} stopped serving {shard}, although it still owns it"),
+                "a shard is served without interruption until some group is told that it has a new owner",
                 "not served",
             )
             .at(last.expect("it had the shard").event));
@@ -74,14 +74,16 @@ pub fn undisturbed(history: &History, evidence: &mut Evidence) -> Verdict {
         }
         let end = history.end_of(index, |answer| answer.id == request.id).filter(is_before_deadline);
         let reaction = match end.map(|end| &end.fact) {
-            Some(Fact::Told(Answer { outcome: Outcome::NotMine(_), .. })) => "says `NotMine`",
+            Some(Fact::Told(Answer { outcome: Outcome::NotMine(_), .. })) => "`NotMine`",
             Some(_) => continue,
-            None => "says nothing",
+            None => "no response",
         };
-        let happened =
-            format!("{node} serves {shard}, which is not assigned to another group. It {request}, and {reaction}");
+        let happened = format!(
+            "{node} owns and serves {shard}, but returned no result in time for request {:?}, `{}`",
+            request.id, request.operation
+        );
         let expected =
-            format!("an answer within {ANSWER_MS} ms, whatever else moves and whichever other groups are down");
+            format!("a result within {ANSWER_MS} ms, even if other shards are moving or other groups are down");
         let violation = Violation::of(STAYS, happened, expected, reaction).because(arrival.event);
         let due_us = arrival.at_us + ANSWER_MS * 1_000;
         let lane = Lane::from(node);
@@ -124,15 +126,18 @@ pub fn quick(history: &History, evidence: &mut Evidence) -> Verdict {
             if at_us > due_us {
                 let path: BTreeSet<NodeId> = groups.path(shard, latest).collect();
                 // With only one group on its path, the shard did not have to move.
-                let title = if path.len() > 1 { QUICK_MOVE } else { OWNER_SERVES };
+                let has_to_move = path.len() > 1;
+                let title = if has_to_move { QUICK_MOVE } else { OWNER_SERVES };
                 let path = list_in_words(&Vec::from_iter(path));
                 let happened = format!(
-                    "{owner} owns {shard} by assignment {latest}, but does not serve it {MOVE_MS} ms after all groups \
-                     on its path ({path}) were up and knew that"
+                    "{owner} owns {shard} under assignment {latest}, but still does not serve it {MOVE_MS} ms after \
+                     every group involved ({path}) was up and knew that"
                 );
                 let since = thousands(wait.since_us / 1_000);
-                let expected = format!("{MOVE_MS} ms from {since} ms on are enough, whichever other groups are down");
-                let violation = Violation::of(title, happened, expected, "not served").by_fine_print("The path");
+                let expected =
+                    format!("it is served within {MOVE_MS} ms, counted from {since} ms, even if other groups are down");
+                let violation = Violation::of(title, happened, expected, "not served");
+                let violation = if has_to_move { violation.by_fine_print("The path") } else { violation };
                 let by_then = &history.facts[..history.facts.partition_point(|observed| observed.at_us <= due_us)];
                 let lane = Lane::from(owner);
                 let remark = format!("does not serve {shard}");

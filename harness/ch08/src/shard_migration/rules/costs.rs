@@ -63,12 +63,12 @@ pub fn few_messages(history: &History, evidence: &mut Evidence) -> Verdict {
     if sent <= max_messages {
         return Ok(());
     }
-    let times = plural(moves, "time");
-    let moves = plural(moves, "move");
-    let happened = format!("groups have sent each other {}, and a shard has moved {times}", plural(sent, "message"));
+    let moves = plural(moves, "shard move");
+    let happened = format!("the groups sent each other {} for {moves}", plural(sent, "message"));
     let retry_periods = plural(retry_periods, "period");
     let expected = format!(
-        "at most {max_messages} = {MESSAGES_EACH} × ({moves} + {retry_periods} of {TURN_MS} ms with late news)"
+        "at most {max_messages} = {MESSAGES_EACH} × ({moves} + {retry_periods} of {TURN_MS} ms in which only \
+         one group knew of a move)"
     );
     let mut links = BTreeMap::new();
     history.sends.iter().for_each(|sends| *links.entry((sends.from, sends.to)).or_insert(0) += sends.count);
@@ -116,26 +116,27 @@ pub fn nothing_left(history: &History, evidence: &mut Evidence) -> Verdict {
         let own = value_bytes.iter().filter(|(key, _)| last.owner(shard_of(key)) == node);
         let own: usize = own.map(|(key, length)| key.len() + length).sum();
         if *bytes > own + SPARE_BYTES {
+            let fits_without_names = *bytes <= own + SPARE_BYTES + history.names[node.index()];
             let bytes = thousands(*bytes as u64);
             let own = thousands(own as u64);
             let records = plural(*records as u64, "log record");
             let violation = Violation::of(
                 NOTHING_LEFT,
+                format!("{node} has {bytes} bytes on its disk, but its own shards hold only {own} bytes of data"),
                 format!(
-                    "{node} has {bytes} bytes on its disk, and its own shards have {own} bytes of keys and strings"
+                    "in the end, at most {} bytes more than the keys and strings of its own shards",
+                    thousands(SPARE_BYTES as u64)
                 ),
-                format!("at most {} bytes more than that in the end", thousands(SPARE_BYTES as u64)),
-                format!("{bytes} bytes, with {records}; it has stopped serving {}", no_longer_served(history, node)),
+                format!("{bytes} bytes, including {records}; {}", no_longer_served(history, node)),
             );
-            return Err(history
-                .missing(violation.by_fine_print("The disk"), node, format!("has {bytes} bytes"))
-                .with_brief_diagram());
+            let violation = if fits_without_names { violation.by_fine_print("The disk") } else { violation };
+            return Err(history.missing(violation, node, format!("has {bytes} bytes")).with_brief_diagram());
         }
     }
     Ok(())
 }
 
-/// The shards that a group has served, and does not serve in the end, in words.
+/// A clause that says which shards a group has served, and does not serve in the end.
 fn no_longer_served(history: &History, node: NodeId) -> String {
     // Both are sets of shards, with a bit for each.
     let mut ever = 0;
@@ -146,5 +147,9 @@ fn no_longer_served(history: &History, node: NodeId) -> String {
             last = shards;
         }
     }
-    if ever == last { "no shard for good".to_owned() } else { View(ever & !last).in_words() }
+    if ever == last {
+        "it still serves every shard that it ever served".to_owned()
+    } else {
+        format!("it no longer serves {}", View(ever & !last).in_words())
+    }
 }

@@ -105,8 +105,8 @@ impl OneGroup {
         {
             return Err(Violation::of(
                 ONE_GROUP,
-                format!("{node} serves {shard}, and {other} serves it as well"),
-                "two groups never serve a shard at the same moment: their copies would diverge",
+                format!("{node} and {other} both serve {shard} at the same time"),
+                "at most one group serves a shard at a time, or else their copies would diverge",
                 format!("{other} and {node}"),
             ));
         }
@@ -114,9 +114,11 @@ impl OneGroup {
             if !view.serves(*shard) {
                 return Err(Violation::of(
                     SAYS_NOT_MINE,
-                    format!("{node} answers {id:?}, and has not served {shard} since it was asked"),
+                    format!(
+                        "{node} returned a result for request {id:?}, but has not served {shard} since that request"
+                    ),
                     "`NotMine`, unless the group serves the shard",
-                    "an answer",
+                    "a result",
                 ));
             }
         }
@@ -237,8 +239,8 @@ impl Monitor<Moving> for Recovered {
             let number = self.groups.assignments.len();
             return Err(Violation::of(
                 OWNER_SERVES,
-                format!("{owner} owns {shard} by assignment {number}, but still does not serve it"),
-                format!("every shard is served by its owner after {ms} ms without a fault or news"),
+                format!("{owner} owns {shard} under assignment {number}, but still does not serve it"),
+                format!("every shard is served by its owner after {ms} ms with no faults and no news of assignments"),
                 "not served",
             ));
         }

@@ -33,9 +33,9 @@ pub const MOVED: &str = "a shard is served by a different group than before";
 
 // The titles of the sentences of the contract that have no check of their own.
 const OWNER_SERVES: &str = "Every shard is served by its owner in time";
-const ANSWERED: &str = "Every client gets its answer in time";
-const SERVER_ANSWERS: &str = "A group that serves a shard does not answer NotMine";
-const NAMES_OWNER: &str = "The answer NotMine names the owner of the shard";
+const ANSWERED: &str = "Every client gets its result in time";
+const SERVER_ANSWERS: &str = "A group that serves a shard does not respond with NotMine";
+const NAMES_OWNER: &str = "A NotMine response names the owner of the shard";
 
 type History = processes::History<Moving>;
 
@@ -103,7 +103,7 @@ fn with_last_server(violation: Violation, shard: Shard, facts: &[TimedFact<Movin
         (Some(server), _) => Violation { actual: format!("{server} serves it"), ..violation },
         (None, None) => Violation { actual: "no group has ever served it".to_owned(), ..violation },
         (None, Some(stop)) => {
-            let did = if matches!(stop.fact, Fact::Crashed) { "crashed" } else { "stopped" };
+            let did = if matches!(stop.fact, Fact::Crashed) { "crashed" } else { "stopped serving it" };
             let actual =
                 format!("no group has served it since {} ms, when {} {did}", thousands(stop.at_ms()), stop.node);
             Violation { actual, ..violation }.because(stop.event)

@@ -42,10 +42,12 @@ pub fn redirects_correctly(history: &History, evidence: &mut Evidence) -> Verdic
                 let must_redirect = !was_just_updated && !finished.has(request.id) && !view.serves(shard);
                 let end = history.end_of(index, |answer| answer.id == request.id);
                 if must_redirect && end.is_none_or(|end| end.at_us != observed.at_us) {
-                    return Err(wrong_reaction(SAYS_NOT_MINE, &groups, node, shard, "says nothing").at(observed.event));
+                    return Err(
+                        wrong_reaction(SAYS_NOT_MINE, &groups, node, shard, "no immediate response").at(observed.event)
+                    );
                 }
             }
-            Fact::Told(answer @ Answer { id, outcome: Outcome::NotMine(named) }) if !was_just_updated => {
+            Fact::Told(Answer { id, outcome: Outcome::NotMine(named) }) if !was_just_updated => {
                 let Some(&shard) = requested_shards.get(id) else { continue };
                 // Other groups may have told it of later assignments than the controller has.
                 let candidates = &groups.assignments[known.saturating_sub(1)..];
@@ -56,7 +58,8 @@ pub fn redirects_correctly(history: &History, evidence: &mut Evidence) -> Verdic
                 };
                 if view.serves(shard) || !names_an_owner {
                     let title = if view.serves(shard) { SERVER_ANSWERS } else { NAMES_OWNER };
-                    let violation = wrong_reaction(title, &groups, node, shard, &answer.to_string());
+                    let owner = named.map_or("no owner".to_owned(), |owner| owner.to_string());
+                    let violation = wrong_reaction(title, &groups, node, shard, &format!("`NotMine`, naming {owner}"));
                     let request = request_events.get(&(node, *id)).copied();
                     return Err(request.into_iter().fold(violation, Violation::because).at(observed.event));
                 }
@@ -70,15 +73,19 @@ pub fn redirects_correctly(history: &History, evidence: &mut Evidence) -> Verdic
 /// The violation of a group that reacts in this way to a request for a key in this shard.
 fn wrong_reaction(title: &'static str, groups: &Groups, node: NodeId, shard: Shard, reaction: &str) -> Violation {
     let GroupState { known, view } = groups.up.get(&node).copied().unwrap_or_default();
-    let expected = if view.serves(shard) {
-        "the result of the request: clients have no other group to ask".to_owned()
-    } else if known > 0 {
-        let owner = groups.assignments[known - 1].owner(shard);
-        format!("`NotMine` in the same handler, with {owner}, the owner by assignment {known}")
-    } else {
-        "`NotMine` in the same handler, with an owner that it has heard of, or with nobody".to_owned()
+    let owner = known.checked_sub(1).map(|latest| groups.assignments[latest].owner(shard));
+    let expected = match owner {
+        _ if view.serves(shard) => "the result of the request, because clients have no other group to ask".to_owned(),
+        Some(owner) => format!("`NotMine` in the same handler, naming {owner}, the owner under assignment {known}"),
+        None => "`NotMine` in the same handler, naming an owner that it has heard of, or no owner".to_owned(),
     };
-    let serves = if view.serves(shard) { "serves" } else { "does not serve" };
-    let happened = format!("{node} {serves} {shard}, is asked for a key in it, and {reaction}");
-    Violation::of(title, happened, expected, reaction).by_fine_print("Naming the owner")
+    let happened = if view.serves(shard) {
+        format!("{node} serves {shard}, but turned away a request for one of its keys")
+    } else {
+        format!("{node} does not serve {shard}, but did not redirect a request for one of its keys to the owner")
+    };
+    let violation = Violation::of(title, happened, expected, reaction);
+    // That a group must redirect to another group at once is in the contract's first stage, not in its fine print.
+    let is_plain = title == SAYS_NOT_MINE && owner != Some(node);
+    if is_plain { violation } else { violation.by_fine_print("Naming the owner") }
 }

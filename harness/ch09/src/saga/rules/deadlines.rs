@@ -55,15 +55,15 @@ impl TripAtDeadline<'_> {
     fn given_up(&self) -> Violation {
         let id = self.state.trip.id;
         let facts = facts_until(self.history, self.due_ms);
-        let happened = format!("trip {id} met no fault and no refusal, and did not end as booked");
-        let expected = "every leg booked, and the answer Booked";
+        let happened = format!("trip {id} did not end up booked, although it met no fault and no service refused it");
+        let expected = "all legs are booked, and the response is `Booked`";
         let Some(cancelled) = answer(id, &facts)
             .filter(|answer| answer.at_us >= self.requested.at_us && self.state.answer == Some(Outcome::Cancelled))
         else {
             return self.missed(UNLESS_REFUSED, coordinator(), happened, expected);
         };
         let after_ms = (cancelled.at_us - self.requested.at_us) / 1_000;
-        let happened = format!("{happened}: it was answered {after_ms} ms after its request");
+        let happened = format!("{happened}; the client was told `Cancelled` after {after_ms} ms");
         self.state.violation(UNLESS_REFUSED, happened, expected).because(self.requested.event).at(cancelled.event)
     }
 }
@@ -144,9 +144,12 @@ fn stays_as_it_is(history: &History, id: u64, counts: &[Counts], due_ms: u64) ->
         };
         let (title, did) =
             if total(&state.counts) < total(counts) { (KEEPS_CALLS, "forgot") } else { (STAYS_ENDED, "made") };
-        let happened =
-            format!("{} {did} a call for trip {id} after its deadline of {} ms", observed.node, thousands(due_ms));
-        let violation = state.violation(title, happened, "no leg of a trip changes after its end");
+        let happened = format!(
+            "{} {did} a call for trip {id} after the trip's deadline of {} ms",
+            observed.node,
+            thousands(due_ms)
+        );
+        let violation = state.violation(title, happened, "after a trip's deadline, none of its legs changes");
         return Err(with_causes(violation, &state.trip, &facts_until(history, due_ms)).at(observed.event));
     }
     Ok(())
@@ -171,8 +174,8 @@ pub fn gives_up(history: &History) -> Verdict {
         Err(deadline.missed(
             ANSWERS,
             coordinator(),
-            format!("trip {id} has no answer {answer_ms} ms after its request, and its leg {index} is not booked"),
-            "the answer Cancelled by then, because that leg comes before the pivot",
+            format!("trip {id} still has no response {answer_ms} ms after its request, and leg {index} is not booked"),
+            "the coordinator gives up and responds `Cancelled` by then, because that leg comes before the pivot",
         ))
     };
     at_deadlines(history, |request_ms| request_ms + ANSWER_MS, in_time).map(drop)
@@ -188,7 +191,7 @@ pub fn nobody_waits(history: &History, evidence: &mut Evidence) -> Verdict {
         let id = deadline.state.trip.id;
         let answer_ms = thousands(ANSWER_MS);
         if let Some((node, why)) = deadline.state.unfinished() {
-            let happened = format!("trip {id} met no fault, and has not ended {answer_ms} ms after its request: {why}");
+            let happened = format!("trip {id} met no fault, but has not ended {answer_ms} ms after its request: {why}");
             let is_open = |other: &TripState| other.trip.id != id && other.unfinished().is_some();
             let title = if deadline.ledger.trips.values().any(is_open) { NO_WAITING } else { ENDS_SOON };
             return Err(deadline.missed(title, node, happened, ENDED));
@@ -283,7 +286,7 @@ pub fn disks_are_small(history: &History) -> Verdict {
             let violation = Violation::of(
                 DISKS,
                 format!(
-                    "{node}'s disk is not small again after {} ms without a fault or a request",
+                    "{node} still has too much on its disk after {} ms with no faults and no requests",
                     thousands(SETTLE_MS)
                 ),
                 format!("at most {SETTLED_RECORDS} records and {SETTLED_BYTES} bytes{besides}"),

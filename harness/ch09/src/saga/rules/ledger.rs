@@ -81,12 +81,12 @@ impl TripState {
             }
             (Some(leg), Some(other)) => Some((
                 leg.guard,
-                format!("leg {} is still booked at {}, and leg {} is not booked", leg.index, leg.guard, other.index),
+                format!("leg {} is still booked at {}, but leg {} is not booked", leg.index, leg.guard, other.index),
             )),
             _ if self.answer.is_some() => None,
             // The exception in *Trips still end*: the crash may have come before the request was stored.
             _ if self.has_coordinator_crashed && self.counts.iter().all(|leg| leg.booked == 0) => None,
-            _ => Some((coordinator(), format!("{} has not answered its client", coordinator()))),
+            _ => Some((coordinator(), format!("{} has not responded to the client", coordinator()))),
         }
     }
 
@@ -104,7 +104,7 @@ impl TripState {
         };
         let legs: Vec<String> = self.trip.legs.iter().map(words).collect();
         let answer = self.answer.map_or("none".to_owned(), |outcome| format!("{outcome:?}"));
-        Violation::of(title, happened, expected, format!("{}; answer: {answer}", legs.join("; ")))
+        Violation::of(title, happened, expected, format!("{}; response: {answer}", legs.join("; ")))
     }
 }
 
@@ -167,7 +167,7 @@ fn trip_of(violation: &Violation, history: &[Seen<'_, Agency>]) -> Option<u64> {
 }
 
 /// The description of a trip that has ended, for a violation's expectation.
-pub const ENDED: &str = "an answer, and either every leg booked or every booked leg cancelled";
+pub const ENDED: &str = "the client has a response, and either all legs are booked or all booked legs are cancelled";
 
 impl Ledger {
     /// An agency in which nothing has happened yet, to be judged by these properties.
@@ -221,15 +221,19 @@ impl Ledger {
     fn record_answer(&mut self, Answer { trip, outcome }: &Answer) -> Verdict {
         let is_checked = self.checks(Property::Truth);
         let Some(state) = self.trips.get_mut(trip) else {
-            let happened = format!("trip {trip} was answered, and no client had asked for it");
-            let violation =
-                Violation::of(ANSWERS, happened, "answers only to trips that were asked for", format!("{outcome:?}"));
+            let happened = format!("the coordinator sent a response for trip {trip}, which no client had requested");
+            let violation = Violation::of(
+                ANSWERS,
+                happened,
+                "responses only for trips that were requested",
+                format!("{outcome:?}"),
+            );
             return if is_checked { Err(violation) } else { Ok(()) };
         };
         match state.answer.replace(*outcome) {
             Some(before) if is_checked && before != *outcome => {
-                let happened = format!("trip {trip} was answered with {before:?}, and then with {outcome:?}");
-                Err(state.violation(ANSWERS, happened, "the same answer every time"))
+                let happened = format!("trip {trip} got the response `{before:?}`, and later `{outcome:?}`");
+                Err(state.violation(ANSWERS, happened, "the same response every time"))
             }
             _ => self.check_trip(&self.trips[trip]),
         }
@@ -241,9 +245,12 @@ impl Ledger {
         let kept = before.calls().iter().zip(now.calls()).take_while(|(old, new)| old == new).count();
         for (action, leg) in &before.calls()[kept..] {
             if self.checks(Property::Once) {
-                let happened = format!("{guard} had {} {leg}, and its service no longer shows that", action.done());
-                let actual =
-                    format!("it shows {kept} of the {} that it had shown", plural(before.calls().len() as u64, "call"));
+                let happened =
+                    format!("{guard} had {} {leg}, but its service no longer shows that call", action.done());
+                let actual = format!(
+                    "it still shows the first {kept} of the {} that it showed before",
+                    plural(before.calls().len() as u64, "call")
+                );
                 let violation =
                     Violation::of(KEEPS_CALLS, happened, "a service keeps every call that it has shown", actual);
                 return Err(TripViolation { trip: leg.trip, violation: violation.by_fine_print("Shown calls") });
@@ -275,11 +282,11 @@ impl Ledger {
         let is_checked = self.checks(Property::Once);
         let done = action.done();
         let Some(count) = self.counter_mut(guard, action, leg) else {
-            let happened = format!("{guard} {done} {leg}, and no client had asked for such a leg at {guard}");
+            let happened = format!("{guard} {done} {leg}, but no client had requested that leg at {guard}");
             let violation = Violation::of(
                 OWN_SERVICE,
                 happened,
-                "each leg at its own service, as it was asked for",
+                "each leg goes to its own service, exactly as the client requested it",
                 format!("{leg:?}"),
             );
             return if is_checked { Err(violation) } else { Ok(()) };
@@ -321,13 +328,13 @@ impl Ledger {
         let first = state.legs(|leg| leg.cancelled > 0).next()?;
         let held = state.legs(is_held).find(|leg| leg.index > first.index && self.is_up_to_date(leg))?;
         let happened = format!(
-            "{} has cancelled {first}, while the later leg {} is booked at {}",
+            "{} has cancelled {first}, but the later leg {} is booked at {}",
             first.guard, held.index, held.guard
         );
         Some(state.violation(
             ORDER,
             happened,
-            "a leg is cancelled only when no later leg is booked, then or afterwards",
+            "a leg is cancelled only while no later leg is booked, and no later leg is booked after that",
         ))
     }
 
@@ -337,13 +344,16 @@ impl Ledger {
         let answer = state.answer?;
         let (verb, expected) = match (answer, state.counts[pivot.index].booked) {
             (Outcome::Booked, 0) if self.is_up_to_date(pivot) => {
-                ("has not booked", "Booked only when the pivot is booked")
+                ("has not booked", "the response is `Booked` only once the pivot is booked")
             }
-            (Outcome::Cancelled, 1..) => ("has booked", "Cancelled only if the pivot is never booked"),
+            (Outcome::Cancelled, 1..) => {
+                ("has booked", "the response is `Cancelled` only if the pivot is never booked")
+            }
             _ => return None,
         };
         let Leg { trip, guard, .. } = pivot;
-        let happened = format!("{} answered trip {trip} with {answer:?}, but {guard} {verb} its pivot", coordinator());
+        let happened =
+            format!("{} responded `{answer:?}` for trip {trip}, but {guard} {verb} its pivot", coordinator());
         Some(state.violation(ANSWERS, happened, expected))
     }
 }
@@ -352,8 +362,8 @@ impl Ledger {
 fn cancelled_despite_pivot(state: &TripState) -> Option<Violation> {
     let pivot = state.legs(|leg| leg.booked > 0).find(|leg| leg.index == state.trip.pivot)?;
     let leg = state.legs(|leg| leg.cancelled > 0).next()?;
-    let happened = format!("{leg} is cancelled at {}, although {} has booked the pivot", leg.guard, pivot.guard);
-    Some(state.violation(PIVOT, happened, "no cancellation in a trip whose pivot is booked"))
+    let happened = format!("{leg} was cancelled at {}, although {} has booked the pivot", leg.guard, pivot.guard);
+    Some(state.violation(PIVOT, happened, "if a trip's pivot is booked, none of its legs is ever cancelled"))
 }
 
 #[cfg(test)]

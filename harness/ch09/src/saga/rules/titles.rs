@@ -13,6 +13,6 @@ pub const DISKS: &str = "disks_are_small_again";
 
 // The titles of the sentences of the contract that have no check of their own.
 pub const KEEPS_CALLS: &str = "A service forgets nothing";
-pub const OWN_SERVICE: &str = "A service gets calls only for its own legs, as they were asked for";
+pub const OWN_SERVICE: &str = "A service is called only for its own legs, exactly as the client requested them";
 pub const ENDS_SOON: &str = "A trip that meets no fault ends in time";
 pub const STAYS_ENDED: &str = "Nothing is booked or cancelled for a trip after its deadline";

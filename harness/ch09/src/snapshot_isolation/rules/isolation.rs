@@ -108,8 +108,8 @@ impl Log {
         let violation = Violation::of(
             title,
             format!("{}: {}", anomaly.name(), anomaly.sentence(|id| starts[id.0].to_string())),
-            "a transaction reads the state at its start, and no other transaction has since written the keys that it \
-             writes",
+            "a transaction reads a snapshot as of its start, and commits only if nobody has since written a key that \
+             it writes",
             steps.join("; "),
         );
         Some((violation, anomaly.transactions.iter().map(|(id, _)| starts[id.0]).collect()))
@@ -176,14 +176,20 @@ impl Monitor<Store> for Isolated {
 fn expected_and_actual(forbidden: ForbiddenAnswer) -> (&'static str, &'static str) {
     match forbidden {
         ForbiddenAnswer::Later => {
-            ("a value: a transaction that began later can't be committed before the time of the read", "a lock")
+            ("a value, because a transaction that began later can't commit before the time of the read", "a lock")
         }
-        ForbiddenAnswer::Forgotten => ("no lock for a transaction that is forgotten", "a lock"),
-        ForbiddenAnswer::Revived => ("one decision forever: aborted, or committed at one time", "two statuses"),
-        ForbiddenAnswer::Back => ("no lock for a transaction that was committed or aborted there", "a lock"),
-        ForbiddenAnswer::Granted => ("`false` for a transaction that was committed or aborted there", "`true`"),
-        ForbiddenAnswer::Spared => ("`Aborted`, from 500 ms on", "`Alive`"),
-        ForbiddenAnswer::Young => ("`Alive`, as long as only its coordinator may abort it", "`Aborted`"),
+        ForbiddenAnswer::Forgotten => ("a forgotten transaction gets no lock", "it got the lock"),
+        ForbiddenAnswer::Revived => {
+            ("a decision is final: aborted, or committed at one fixed time", "two different statuses")
+        }
+        ForbiddenAnswer::Back => {
+            ("no lock, because it was already committed or aborted at this key", "it holds the lock")
+        }
+        ForbiddenAnswer::Granted => ("`false`, because it was already committed or aborted at this key", "`true`"),
+        ForbiddenAnswer::Spared => ("`Aborted`, because it is undecided and at least 500 ms old", "`Alive`"),
+        ForbiddenAnswer::Young => {
+            ("`Alive`, because only its own coordinator may abort a transaction this young", "`Aborted`")
+        }
     }
 }
 
@@ -243,7 +249,9 @@ impl Monitor<Store> for Answered {
         let Some(start) = self.open.first() else { return Ok(()) };
         Err(Violation::of(
             SHORT_WAITS,
-            format!("{start} is neither committed nor aborted, and its coordinator keeps asking"),
+            format!(
+                "transaction {start} is still neither committed nor aborted, although its coordinator keeps trying"
+            ),
             format!("no transaction waits longer than {PATIENCE_MS} ms"),
             "no decision",
         ))

@@ -173,7 +173,7 @@ pub fn nobody_waits_long(history: &History, evidence: &mut Evidence) -> Verdict 
         if took_ms > PATIENCE_MS {
             return Err(Violation::of(
                 SHORT_WAITS,
-                format!("{start} had to wait for {} ms", thousands(took_ms)),
+                format!("transaction {start} took {} ms to finish", thousands(took_ms)),
                 format!("no transaction waits longer than {} ms", thousands(PATIENCE_MS)),
                 format!("it began at {} ms, and ended at {} ms", began[start].at_ms(), observed.at_ms()),
             )
@@ -216,8 +216,12 @@ pub fn disks_are_small(history: &History, evidence: &mut Evidence) -> Verdict {
         let key_bytes: usize = stored.clone().map(|(key, _)| key.len()).sum();
         // The contract allows `BYTES_EACH` for each key, and once more for the shard.
         let spare = (stored.count() + 1) * BYTES_EACH;
+        let names_are_within = || {
+            is_within(shard, name_bytes, " of names", (key_bytes, "keys"), spare)
+                .map_err(|violation| violation.by_fine_print("The disk"))
+        };
         is_within(shard, bytes, "", (payload_bytes, "keys and values"), spare)
-            .and_then(|()| is_within(shard, name_bytes, " of names", (key_bytes, "keys"), spare))
+            .and_then(|()| names_are_within())
             .map_err(|violation| history.missing(violation, shard, "its disk holds too much"))?;
     }
     Ok(())
@@ -232,9 +236,8 @@ fn is_within(shard: NodeId, bytes: usize, kind: &str, (needed, what): (usize, &s
     let [bytes, needed, max] = [bytes, needed, needed + spare].map(|bytes| thousands(bytes as u64));
     Err(Violation::of(
         SMALL_DISK,
-        format!("{shard} has {bytes} bytes{kind} on its disk, and {needed} bytes of {what}"),
-        format!("at most {max} bytes when everything old is forgotten: those {needed}, and {spare} to spare"),
+        format!("{shard} has {bytes} bytes{kind} on its disk, for only {needed} bytes of {what}"),
+        format!("at most {max} bytes once everything old is forgotten ({needed} + {spare} to spare)"),
         format!("{bytes} bytes"),
-    )
-    .by_fine_print("The disk"))
+    ))
 }

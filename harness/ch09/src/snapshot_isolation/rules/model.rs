@@ -135,8 +135,8 @@ impl Monitor<Store> for ModelMonitor {
                 if let Some(Flaw { kind, title, expected }) = shard.record_call(request, answer)
                     && self.forbidden.contains(&kind)
                 {
-                    let what = format!("{node} is asked: {request:?}. The answer: {answer:?}");
-                    return Err(Violation::of(title, what, expected, format!("{answer:?}")));
+                    let what = format!("{node} gave the wrong reply to the request `{request:?}`");
+                    return Err(Violation::of(title, what, expected, format!("`{answer:?}`")));
                 }
             }
             _ => {}
@@ -174,8 +174,8 @@ impl Row {
     /// If this transaction was aborted here, the clause that says so in a report.
     fn abort_reason(&self, start: Time) -> Option<String> {
         self.aborted.get(&start).map(|source| match source {
-            Abort::Inferred => format!(", since an earlier answer was right only if {start} was aborted"),
-            Abort::Explicit => format!(", since {start} was aborted there"),
+            Abort::Inferred => format!(", since an earlier reply implied that {start} was aborted"),
+            Abort::Explicit => format!(", since {start} was aborted at this key"),
         })
     }
 
@@ -204,8 +204,8 @@ impl Row {
             _ => (WrongAnswer::Read, READS),
         };
         let why = match latest {
-            Some((at, (writer, _))) => format!(", which {writer} has written as of {at}"),
-            None => ", since nobody had written anything by then".to_owned(),
+            Some((at, (writer, _))) => format!(", which {writer} wrote and committed at {at}"),
+            None => ", since no write to this key had been committed by then".to_owned(),
         };
         Some(Expected { answer: value, why, kind, title })
     }
@@ -215,10 +215,10 @@ impl Row {
         let later = self.versions.keys().next_back().filter(|at| **at > start);
         let reason = match &self.lock {
             Some(Locked { lock, .. }) if lock.start == start => None,
-            Some(Locked { lock, .. }) => Some(format!(", since {} has the lock", lock.start)),
-            None => {
-                self.abort_reason(start).or(later.map(|at| format!(", since there is a version committed at {at}")))
-            }
+            Some(Locked { lock, .. }) => Some(format!(", since {} holds the lock", lock.start)),
+            None => self
+                .abort_reason(start)
+                .or(later.map(|at| format!(", since the key has a newer version, committed at {at}"))),
         };
         let has_ended = self.aborted.contains_key(&start) || self.commit_time(start).is_some();
         let (kind, title) = match reason {
@@ -227,9 +227,9 @@ impl Row {
             Some(_) => (WrongAnswer::Granted, CONFLICTS),
         };
         let why = if self.has_lock(start) {
-            ", since it has that lock already"
+            ", since this transaction already holds the lock"
         } else {
-            ", since no other transaction has the lock or has written later, and it was not aborted there"
+            ", since the key is not locked and has no newer version, and this transaction was not aborted at it"
         };
         Expected {
             answer: Answer::Whether(reason.is_none()),
@@ -259,8 +259,10 @@ impl Row {
         let (status, why) = match (self.commit_time(start), self.abort_reason(start)) {
             (Some(at), _) => (Status::Committed(at), String::new()),
             (None, Some(why)) => (Status::Aborted, why),
-            _ if now.0 >= start.0 + LOCK_MS => (Status::Aborted, format!(", from {LOCK_MS} ms on")),
-            _ => (Status::Alive, format!(", at an age of {} ms", now.0.saturating_sub(start.0))),
+            _ if now.0 >= start.0 + LOCK_MS => {
+                (Status::Aborted, format!(", since it is undecided and at least {LOCK_MS} ms old"))
+            }
+            _ => (Status::Alive, format!(", since it is undecided and only {} ms old", now.0.saturating_sub(start.0))),
         };
         let title = match (status, answer) {
             (Status::Aborted, Answer::Status(Status::Alive)) if !self.aborted.contains_key(&start) => OLD_ABORTED,
@@ -340,7 +342,7 @@ impl Shard {
             }
             _ => return None,
         };
-        (expected != *answer).then(|| Flaw { kind, title, expected: format!("{expected:?}{why}") })
+        (expected != *answer).then(|| Flaw { kind, title, expected: format!("`{expected:?}`{why}") })
     }
 
     /// Applies the effect of a call to the model.

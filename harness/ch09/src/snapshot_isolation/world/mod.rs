@@ -13,6 +13,7 @@ use std::convert::Infallible;
 use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
 use harness::short_run::Stages;
 use harness::{Either, NodeId};
+use render::explain::plural;
 use sim::Protocol;
 
 use clients::{ClientRequest, Fate, Report, X, Y, reader, writer};
@@ -58,6 +59,22 @@ impl Workload for Store {
     /// Only in stages 5 and 6 may a request arrive after all that was sent later.
     fn allows_short_run(_: &History<Self>, stage: usize) -> bool {
         stage >= 5
+    }
+
+    /// Puts the coordinator's fate in brackets. Otherwise the time of the request reads like the time of the commit.
+    fn reworded(request: &ClientRequest) -> Option<String> {
+        let ClientRequest::Transaction { reads, writes, adds, fate } = request else { return None };
+        let fate = match *fate {
+            Fate::Lives => return None,
+            Fate::Dies(after) => format!("die after {}", plural(u64::from(after), "request")),
+            Fate::Sleeps(for_ms) => format!("sleep for {for_ms} ms before it commits"),
+            Fate::Thinks(for_ms, then_ms) => {
+                format!("sleep for {for_ms} ms before it locks, and for {then_ms} ms before it commits")
+            }
+        };
+        let plain =
+            ClientRequest::Transaction { reads: reads.clone(), writes: writes.clone(), adds: *adds, fate: Fate::Lives };
+        Some(format!("{plain} (its coordinator will {fate})"))
     }
 
     fn configs(schedule: &Schedule<Store>) -> Vec<Either<Config, bool>> {

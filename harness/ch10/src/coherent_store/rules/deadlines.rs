@@ -120,20 +120,21 @@ fn in_time(
             let Fact::Asked(request) = &transaction.first_request.fact else {
                 unreachable!("it begins with a request")
             };
-            let took = transaction.end_ms.map_or("it never answered".to_owned(), |end_ms| {
-                format!("it took {} ms", thousands(end_ms - began_ms))
-            });
-            let happened = format!("the store {request}, in a fault-free run, and {took}");
+            let took = transaction
+                .end_ms
+                .map_or("no result".to_owned(), |end_ms| format!("a result after {} ms", thousands(end_ms - began_ms)));
+            let happened =
+                format!("transaction {id:?} ({}) got no result in time, in a run without faults", request.task);
             let rivals =
                 transactions.iter().filter(|(other, theirs)| *other != id && transaction.conflicts_with(theirs));
             let rivals: Vec<String> = rivals.map(|(other, _)| format!("{other:?}")).collect();
             let actual = match rivals.len() {
                 0 => took,
-                1..=4 => format!("{took}; it shares keys with {}", list_in_words(&rivals)),
-                many => format!("{took}; it shares keys with {many} transactions"),
+                1..=4 => format!("{took}; the transaction shares keys with {}", list_in_words(&rivals)),
+                many => format!("{took}; the transaction shares keys with {many} others"),
             };
             let expected =
-                format!("an answer within {} ms of the request at {} ms", thousands(max_ms), thousands(began_ms));
+                format!("a result within {} ms of the request at {} ms", thousands(max_ms), thousands(began_ms));
             let lane = Lane::from(transaction.first_request.node);
             let remark = format!("{id:?} has no answer");
             let title = if transaction.end_ms.is_none() { NOBODY_WAITS } else { IN_TIME };

@@ -39,11 +39,11 @@ pub const SHARED: &str = "a transaction of several groups is answered";
 
 // The titles of the sentences of the contract that have no check of their own.
 const SERIALIZABLE: &str = "Transactions take effect one after another";
-const LIST_FOR_EACH_READ: &str = "An answer has one list for each read";
-const SAME_ANSWER: &str = "A retry gets the same answer";
-const IN_TIME: &str = "Without faults, a transaction is answered in time";
+const LIST_FOR_EACH_READ: &str = "A response has one list for each read";
+const SAME_ANSWER: &str = "A retry gets the same response";
+const IN_TIME: &str = "Without faults, a transaction gets its result in time";
 const EXCLUSIVE: &str = "Two groups never serve the same shard";
-const SILENT_AGAIN: &str = "Groups are silent again when no client asks or waits";
+const SILENT_AGAIN: &str = "Groups stop sending each other messages once the clients are idle";
 const NO_STRAY_LISTS: &str = "In the end, a replica holds only the lists of its own shards";
 
 type History = processes::History<Serving>;
@@ -79,9 +79,13 @@ fn within_budget(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(history, evidence);
     let (requests, clients) = history.run.extra.asked;
     let explained = |violation: Violation| Violation {
-        happened: format!("{} have been sent within {} ms", violation.actual, thousands(history.run.end_ms)),
+        happened: format!(
+            "{} were sent in {} ms, which is over the limit",
+            violation.actual,
+            thousands(history.run.end_ms)
+        ),
         expected: format!(
-            "at most {}: {CLIENT_MESSAGES} × {}, and each second {CLIENT_MESSAGES} × {} + {}",
+            "at most {}: {CLIENT_MESSAGES} × {}, plus ({CLIENT_MESSAGES} × {} + {}) per second",
             thousands(Serving::most_messages(&history.run)),
             plural(requests, "request"),
             plural(clients, "client"),
@@ -183,7 +187,10 @@ pub fn placed(history: &History, evidence: &mut Evidence) -> Verdict {
 /// A replica with this final view serves exactly the shards of its group, and has no lists of other shards.
 fn holds_only_its_shards(history: &History, node: NodeId, view: &View, last: &Assignment) -> Verdict {
     let group = Group(history.run.extra.group_of(node) as u8);
-    let expected = format!("{last:?}, once all groups have known it for {} ms without a fault", thousands(MOVED_MS));
+    let expected = format!(
+        "shards are placed as in assignment {last:?}, once all groups have known it for {} ms without a fault",
+        thousands(MOVED_MS)
+    );
     for shard in Shard::all() {
         let owner = last.owner(shard);
         let serves = view.serves[usize::from(shard.0)];
@@ -191,7 +198,7 @@ fn holds_only_its_shards(history: &History, node: NodeId, view: &View, last: &As
             let does = if serves { "still serves" } else { "does not serve" };
             let violation = Violation::of(
                 PLACED,
-                format!("{node} of {group} {does} {shard}, which belongs to {owner}"),
+                format!("{node} (in {group}) {does} {shard}, which belongs to {owner}"),
                 expected,
                 format!("{node} {does} it"),
             );
@@ -205,7 +212,7 @@ fn holds_only_its_shards(history: &History, node: NodeId, view: &View, last: &As
     let is_stray = |(key, list): &(&str, &Vec<u32>)| last.owner(shard_of(key)) != group && !list.is_empty();
     if let Some((key, list)) = KEYS.into_iter().zip(&view.lists).find(is_stray) {
         let happened = format!(
-            "{node} of {group} still holds {list:?} under {key}, which belongs to {}",
+            "{node} (in {group}) still holds a list for key {key}, which belongs to {}",
             last.owner(shard_of(key))
         );
         return Err(history.missing(

@@ -51,8 +51,8 @@ impl Monitor<Serving> for Exclusive {
                 let other = Group(*other as u8);
                 return Err(Violation::of(
                     EXCLUSIVE,
-                    format!("{node} of {group} serves {shard}, and {rival} of {other} still serves it"),
-                    "at most one group that serves a shard, so that it is clear which group is responsible",
+                    format!("{node} (in {group}) serves {shard}, while {rival} (in {other}) still serves it too"),
+                    "at most one group serves a shard at a time",
                     format!("{group} and {other}"),
                 ));
             }
@@ -93,10 +93,13 @@ impl Monitor<Serving> for Alike {
                 [own, theirs].map(|list| list.get(common_prefix).map_or("nothing".to_owned(), u32::to_string));
             return Err(Violation::of(
                 ALIKE,
-                format!("after entry {handed} {node} has another list under {} than {other} had", KEYS[key_index]),
+                format!(
+                    "after entry {handed}, {node}'s list for key {} differs from the one that {other} had",
+                    KEYS[key_index]
+                ),
                 "the same lists at all replicas of a group that have applied the same entries, even across restarts",
                 format!(
-                    "after {} in common, {node} has {own}, and {other} had {theirs}",
+                    "after {} in common, {node} has {own} where {other} had {theirs}",
                     plural(common_prefix as u64, "number")
                 ),
             ));
@@ -104,7 +107,7 @@ impl Monitor<Serving> for Alike {
         let Some(shard) = serves.iter().zip(served.iter()).position(|(a, b)| a != b) else { return Ok(()) };
         Err(Violation::of(
             ALIKE,
-            format!("after entry {handed} {node} and {other} do not agree on whether their group serves shard {shard}"),
+            format!("after entry {handed}, {node} and {other} disagree on whether their group serves shard {shard}"),
             "the same shards at all replicas of a group that have applied the same entries, even across restarts",
             format!("`serves` is {} at {node}, and was {} at {other}", serves[shard], served[shard]),
         ))

@@ -74,9 +74,10 @@ impl ClientHistory {
                         let violation = Violation::of(
                             LIST_FOR_EACH_READ,
                             format!(
-                                "{:?} has {reads} reads, but the answer has {} lists",
+                                "transaction {:?} has {}, but its response has {}",
                                 self.ids[*index],
-                                found.len()
+                                plural(reads as u64, "read"),
+                                plural(found.len() as u64, "list")
                             ),
                             "a list for each read, in order",
                             format!("{found:?}"),
@@ -102,7 +103,7 @@ impl ClientHistory {
         let name = |id: OperationId| format!("{:?}", self.ids[id.0]);
         let duplicate = anomaly.transactions.iter().find_map(|(id, _)| {
             let number = lists.operation(*id).output()?.iter().find_map(|list| duplicate_in(list))?;
-            Some(format!("{} has read a list that contains {number} twice", name(*id)))
+            Some(format!("transaction {} read a list that contains {number} twice", name(*id)))
         });
         let describe = |(id, _): &(OperationId, _)| {
             let operation = lists.operation(*id);
@@ -120,7 +121,7 @@ impl ClientHistory {
         let kind =
             if anomaly.kind == Kind::WriteSkew && anomaly.is_strict { "stale read".to_owned() } else { anomaly.name() };
         let expected =
-            "all transactions one after another, each as a whole, between its first request and its first answer";
+            "each transaction takes effect atomically, at one instant between its first request and its first response";
         let title = match (anomaly.kind, anomaly.transactions.len()) {
             (Kind::ReadSkew, 2) if !anomaly.is_strict => ATOMIC,
             (Kind::IntermediateRead, _) | (Kind::Internal, 2) => ATOMIC,
@@ -163,7 +164,8 @@ fn with_its_attempts(violation: Violation, facts: &[Seen<'_, Serving>]) -> Viola
     let (Some((id, first)), Some((_, last))) = (attempts.first(), attempts.last()) else { return violation };
     let times = plural(attempts.len() as u64, "time");
     let at_ms = thousands(last.at_us / 1_000);
-    let actual = format!("only {id:?} appends {duplicate}; it was sent {times}, last to {} at {at_ms} ms", last.node);
+    let actual =
+        format!("only {id:?} appends {duplicate}; it was sent {times}, most recently to {} at {at_ms} ms", last.node);
     Violation { actual, ..violation }.because(first.event).because(last.event)
 }
 
@@ -236,7 +238,7 @@ impl Monitor<Serving> for Once {
             Fact::Asked(Request { id, task: Task::Run(_) }) => {
                 self.0.entry(*id).or_default();
             }
-            Fact::Told(answer @ Answer { id, outcome: Outcome::Done(lists) }) => {
+            Fact::Told(Answer { id, outcome: Outcome::Done(lists) }) => {
                 // No client waits for an answer to a request from before its last one. The fine print *Answers* allows
                 // anything there, so that a store has to keep only each client's last answer.
                 let is_old = self.0.range(id..=&RequestId { number: u32::MAX, ..*id }).any(|(other, _)| other != id);
@@ -244,8 +246,8 @@ impl Monitor<Serving> for Once {
                 if first != lists && !is_old {
                     return Err(Violation::of(
                         SAME_ANSWER,
-                        format!("{node} {answer}, and the first answer to the same request was {first:?}"),
-                        "the same answer, however often and wherever the client asks",
+                        format!("{node}'s response to request {id:?} differs from the first response to it"),
+                        format!("{first:?} again, however often and wherever the client retries"),
                         format!("{lists:?}"),
                     ));
                 }
@@ -255,8 +257,11 @@ impl Monitor<Serving> for Once {
                     if let Some(number) = duplicate_in(list) {
                         return Err(Violation::of(
                             ONCE,
-                            format!("{node} holds {number} twice under {key}, in a list of {} numbers", list.len()),
-                            "each transaction takes effect once, however often it is asked for",
+                            format!(
+                                "{node}'s list for key {key} contains {number} twice, among {} numbers",
+                                list.len()
+                            ),
+                            "each transaction takes effect once, however often it is retried",
                             format!("{list:?}"),
                         ));
                     }

@@ -38,20 +38,20 @@ pub fn no_needless_messages(history: &History) -> Verdict {
     let from = Group(group(sends.from) as u8);
     let to = Group(group(sends.to) as u8);
     let (title, since) = match silent_from_ms {
-        0 => (GROUP_ALONE, "no transaction has keys of both groups".to_owned()),
-        _ => (SILENT_AGAIN, format!("no client has asked or waited for {} ms", thousands(MOVED_MS))),
+        0 => (GROUP_ALONE, "no transaction spans both groups".to_owned()),
+        _ => (SILENT_AGAIN, format!("the clients had been idle for {} ms", thousands(MOVED_MS))),
     };
     let count = history.sends.iter().filter(is_needless).map(|sends| sends.count).sum();
     Err(Violation::of(
         title,
         format!(
-            "{} of {from} sends {} of {to} a message at {} ms, and {since}",
+            "{} (in {from}) sent a message to {} (in {to}) at {} ms, although {since}",
             sends.from,
             sends.to,
             thousands(sends.at_us / 1_000)
         ),
-        "no messages between groups that have nothing to do together",
-        format!("{} between groups from {} ms on", plural(count, "message"), thousands(silent_from_ms)),
+        "no messages between groups that have no work in common",
+        format!("{} between groups since {} ms", plural(count, "message"), thousands(silent_from_ms)),
     )
     .with_remark_at_us(sends.at_us, Lane::from(sends.from), format!("has sent {to} a message")))
 }

@@ -176,9 +176,9 @@ impl SmallStates {
             return Ok(());
         }
         let actual = format!("{} bytes", thousands(bytes as u64));
-        let happened = format!("the state that {node} has kept at index {snapshot} has {actual}");
+        let happened = format!("the snapshot that {node} saved at index {snapshot} is too large");
         let expected = format!(
-            "at most {} bytes: {} for lists, {} for last answers and what is in progress, {} spare",
+            "at most {} bytes: {} for lists, {} for last responses and work in progress, {} spare",
             thousands(max_bytes as u64),
             thousands(data_bytes as u64),
             thousands(bookkeeping_bytes as u64),
@@ -197,8 +197,8 @@ fn check_log_length(node: NodeId, view: &View) -> Verdict {
     }
     Err(Violation::of(
         SMALL_STATES,
-        format!("{node} was handed entry {applied}, and the last state that it has kept is at index {snapshot}"),
-        format!("at most {MAX_ENTRIES} entries after the last state, so that the earlier entries can be dropped"),
+        format!("{node} has received entry {applied}, but its last snapshot is only at index {snapshot}"),
+        format!("at most {MAX_ENTRIES} entries after the last snapshot, so that the earlier entries can be dropped"),
         format!("{entries} entries"),
     ))
 }

@@ -39,7 +39,10 @@ fn stuck_shard(history: &History) -> Option<Violation> {
     let owner = last.owner(shard);
     let violation = Violation::of(
         PLACED,
-        format!("{shard} belongs to {owner} by assignment #{}, but nobody serves it, and a client waits", last.number),
+        format!(
+            "{shard} belongs to {owner} under assignment #{}, but no group serves it, and a client is waiting",
+            last.number
+        ),
         format!(
             "{owner} serves it by {} ms, when all groups have known the assignment for {} ms without a fault",
             thousands(due_ms),
@@ -83,7 +86,10 @@ pub fn unserved(history: &History, shard: Shard) -> Option<(String, &TimedFact<S
     }
     let (observed, group) = stop.filter(|_| groups.values().all(|(_, serves)| !serves))?;
     let since = thousands(observed.at_ms());
-    Some((format!("no group has served it since {since} ms, when {} of {group} stopped", observed.node), observed))
+    Some((
+        format!("no group has served it since {since} ms, when {} (in {group}) stopped serving it", observed.node),
+        observed,
+    ))
 }
 
 /// The last event in which a log made progress. If a client waits, this shows where it is stuck.

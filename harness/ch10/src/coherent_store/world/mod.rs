@@ -240,8 +240,12 @@ impl Workload for Serving {
     }
 
     fn reworded(action: &Action) -> Option<String> {
-        let Action::Publish(assignment, [0, 0, 0]) = action else { return None };
-        Some(format!("and all others hear of assignment {assignment:?}, and once more after that,"))
+        let Action::Publish(assignment, late_ms) = action else { return None };
+        let late = match late_ms.iter().max() {
+            None | Some(0) => String::new(),
+            Some(max_ms) => format!("with delays of up to {max_ms} ms; "),
+        };
+        Some(format!("and all other nodes hear of assignment {assignment:?} ({late}it is repeated later)"))
     }
 
     fn explain_stop(history: &History<Serving>, violation: Violation) -> Violation {

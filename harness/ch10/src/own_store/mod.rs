@@ -97,7 +97,7 @@ fn with_snapshots(history: &History<Serving>, evidence: &mut Evidence) -> Verdic
 
 /// The logs and the store are safe, and every client is answered. A violation names the layer that failed first.
 fn both_layers(history: &History<Serving>, evidence: &mut Evidence) -> Verdict {
-    let expected = format!("an answer within {} ms of the last fault", thousands(PATIENCE_MS));
+    let expected = format!("a result within {} ms, as long as there are no faults", thousands(PATIENCE_MS));
     let is_safe = |evidence: &mut Evidence| rules::one_machine(history, evidence).and_then(|()| is_consistent(history));
     let answered = || history.settles(Answered::default()).map_err(|violation| Violation { expected, ..violation });
     layers::judge(history, evidence, is_safe, answered)

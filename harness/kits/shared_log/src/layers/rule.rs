@@ -70,7 +70,7 @@ pub fn judge<W: LayeredWorkload>(
     judge_play(history, store)?;
     groups(history).iter().try_for_each(|(members, views)| recovers(history, members, views)).map_err(blame_log)?;
     too_many_messages.map_err(|violation| blame_both_layers(W::STORE_FILE, violation))?;
-    liveness().map_err(|violation| blame_store::<W>("Everybody is answered", violation))
+    liveness().map_err(|violation| blame_store::<W>("Every client gets its result", violation))
 }
 
 /// Judges only safety, which holds under any faults. So it also suits a *play*: a run that a person steers. `store` is
@@ -99,11 +99,11 @@ pub fn keeps_snapshots<W: LayeredWorkload>(history: &History<W>) -> Verdict {
     let violation = Violation::of(
         TITLE,
         format!(
-            "{} has been told entry {}, and its last snapshot is at index {}",
+            "{} has received entry {}, but its last snapshot is only at index {}",
             observed.node, view.told, view.snapshot
         ),
-        format!("a snapshot after at most {} entries, as the store's own contract asks", W::MAX_ENTRIES),
-        format!("none for {} entries", view.told - view.snapshot),
+        format!("a snapshot at least every {} entries, as the store's own contract requires", W::MAX_ENTRIES),
+        format!("no snapshot for {} entries", view.told - view.snapshot),
     );
     Err(blame_store::<W>(TITLE, violation.at(observed.event)))
 }
@@ -122,12 +122,9 @@ pub fn explain_stop<W: Workload>(
     if !history.facts.iter().any(|observed| matches!(&observed.fact, Fact::Shows(view) if has_log(view))) {
         return stop;
     }
-    let happened = format!(
-        "in the log ({LOG_FILE}) or in the store ({store_file}): {}. The check can't tell which layer it is, because \
-         the run was stopped before either layer could be judged.",
-        stop.happened
-    );
-    Violation { happened, ..stop }
+    let happened = format!("in the log ({LOG_FILE}) or in the store ({store_file}): {}", stop.happened);
+    let actual = format!("{}; the run was stopped too early to tell which layer is at fault", stop.actual);
+    Violation { happened, actual, ..stop }
 }
 
 fn blame_log(violation: Violation) -> Violation {
@@ -143,12 +140,12 @@ fn blame_store<W: LayeredWorkload>(title: &'static str, violation: Violation) ->
 /// Counting each layer's messages would not settle the blame: a store that proposes too much makes a correct log send
 /// too much.
 fn blame_both_layers(store_file: &str, too_many_messages: Violation) -> Violation {
-    let happened = format!(
-        "in the log ({LOG_FILE}) or in the store ({store_file}): {}. The check can't tell which, because the limit is for \
-         both layers together, and each proposal of the store makes the log send messages too",
-        too_many_messages.happened
+    let happened = format!("in the log ({LOG_FILE}) or in the store ({store_file}): {}", too_many_messages.happened);
+    let actual = format!(
+        "{} from both layers; either may be at fault, because the store's proposals make the log send messages",
+        too_many_messages.actual
     );
-    Violation { happened, promise: Some("The layers keep to the limit on messages"), ..too_many_messages }
+    Violation { happened, actual, promise: Some("The layers stay within the message limit"), ..too_many_messages }
 }
 
 /// The members of each group, and the views of their log.
@@ -175,44 +172,45 @@ fn has_no_fault<W: Workload>(views: &[ObservedView<'_, W>]) -> Verdict {
         return Ok(());
     };
     let title = match fault {
-        LogFault::OutOfOrder(_) => "A replica is told each entry once and in order",
-        LogFault::ChangedCommand(_) => "A replica is told the bytes that were proposed",
-        LogFault::OldSnapshot(_) => "A snapshot takes nothing back",
-        LogFault::ChangedSnapshot(_) => "A replica is told only snapshots that were handed over",
+        LogFault::OutOfOrder(_) => "The log delivers each entry once and in order",
+        LogFault::ChangedCommand(_) => "The log delivers the bytes that were proposed",
+        LogFault::OldSnapshot(_) => "A snapshot always moves a replica forward",
+        LogFault::ChangedSnapshot(_) => "The log delivers only snapshots that a replica has handed over",
         LogFault::NotCommitted(_) | LogFault::NotBlank(_) => TRUE_STANDING,
     };
     let (what, expected, actual) = match fault {
-        LogFault::OutOfOrder(index) => {
-            (format!("entry {index} out of order"), format!("entry {} next", view.told + 1), format!("entry {index}"))
-        }
+        LogFault::OutOfOrder(index) => (
+            format!("delivered entry {index} to its replica out of order"),
+            format!("entry {} next", view.told + 1),
+            format!("entry {index}"),
+        ),
         LogFault::ChangedCommand(index) => (
-            format!("a command at index {index} that no replica has proposed"),
-            "the bytes that were proposed, whatever they are and however many".to_owned(),
-            "other bytes".to_owned(),
+            format!("delivered a command at index {index} that no replica had proposed"),
+            "exactly the bytes that were proposed, whatever their content and length".to_owned(),
+            "different bytes".to_owned(),
         ),
         LogFault::OldSnapshot(index) => (
-            format!("a snapshot at index {index}, which takes something back"),
-            format!("a snapshot beyond index {}, of which the replica has been told", view.told),
+            format!("delivered a snapshot at index {index}, but its replica had already got that far"),
+            format!("a snapshot beyond index {}, the last index that the replica has received", view.told),
             format!("index {index}"),
         ),
         LogFault::ChangedSnapshot(index) => (
-            format!("a snapshot at index {index} that no replica has handed over"),
-            "the bytes of an `Ask::Keep`, whatever they are and however many, with the index of that `Keep`".to_owned(),
-            "other bytes, or those of another index".to_owned(),
+            format!("delivered a snapshot at index {index} that no replica had handed over"),
+            "exactly the bytes and the index of an `Ask::Keep`, whatever their content and length".to_owned(),
+            "different bytes, or a snapshot from another index".to_owned(),
         ),
         LogFault::NotCommitted(index) => (
-            format!("index {index}, which is beyond the `committed` of its standing"),
+            format!("delivered index {index} to its replica, but its standing says that this index is not committed"),
             format!("a standing whose `committed` is at least {index}, in the same handler"),
             "a smaller `committed`".to_owned(),
         ),
         LogFault::NotBlank(index) => (
-            format!("that its term as the leader begins at index {index}"),
-            "a `since` that is the index of the leader's blank entry".to_owned(),
+            format!("told its replica that its term as leader begins at index {index}"),
+            "`since` is the index of the leader's no-op entry".to_owned(),
             format!("entry {index} has a command"),
         ),
     };
-    Err(Violation::of(title, format!("{} tells its replica {what}", observed.node), expected, actual)
-        .at(observed.event))
+    Err(Violation::of(title, format!("{} {what}", observed.node), expected, actual).at(observed.event))
 }
 
 /// All replicas are told the same entry at each index.
@@ -229,11 +227,13 @@ fn agrees<W: Workload>(views: &[ObservedView<'_, W>]) -> Verdict {
             let first_ms = thousands(first.at_ms());
             let actual = match (checksum, its_checksum) {
                 (Some(_), Some(_)) => "two different commands",
-                _ => "a command and a blank entry",
+                _ => "a command and a no-op entry",
             };
             let violation = Violation::of(
-                "All replicas of a log are told the same entries",
-                format!("{node} tells its replica another entry {index} than {other} did at {first_ms} ms"),
+                "The log delivers the same entries to all replicas",
+                format!(
+                    "entry {index} at {node} differs from the entry {index} that {other} delivered at {first_ms} ms"
+                ),
                 "the same entry at all replicas, before and after crashes: a committed entry never changes",
                 actual,
             );
@@ -269,9 +269,13 @@ fn keeps_leases<W: Workload>(views: &[ObservedView<'_, W>]) -> Verdict {
         let Some(next) = began.range(since + 1..).map(|(_, next)| **next).find(is_early) else { continue };
         let violation = Violation::of(
             TRUE_STANDING,
-            format!("{} tells its replica that it certainly led at {} ms", claim.node, thousands(at_ms)),
-            format!("no later leader for {LEASE_MS} ms after a `confirmed_ms`: a store may rely on that"),
-            format!("{} commits as a later leader at {} ms", next.node, thousands(next.at_ms())),
+            format!(
+                "{} told its replica that it was confirmed as leader at {} ms, but its lease did not hold",
+                claim.node,
+                thousands(at_ms)
+            ),
+            format!("no newer leader for {LEASE_MS} ms after `confirmed_ms`, because a store may rely on this lease"),
+            format!("{} committed an entry as a newer leader at {} ms", next.node, thousands(next.at_ms())),
         );
         return Err(violation.at(claim.event.max(next.event)).because(claim.event.min(next.event)));
     }
@@ -297,9 +301,9 @@ fn recovers<W: Workload>(history: &History<W>, members: &[NodeId], views: &[Obse
     let Some((elected, leader)) = leader else {
         let names: Vec<String> = members.iter().map(ToString::to_string).collect();
         let violation = Violation::of(
-            "A log has a leader while nothing fails",
-            format!("none of {} leads at {} ms", list_in_words(&names), thousands(due_ms)),
-            format!("a leader from {} ms after the last fault on", thousands(RECOVERY_MS)),
+            "The log has a leader while there are no faults",
+            format!("there is no leader among {} at {} ms", list_in_words(&names), thousands(due_ms)),
+            format!("a leader once there has been no fault for {} ms", thousands(RECOVERY_MS)),
             "no leader",
         );
         return Err(history.missing(violation, members[0], "knows no leader"));
@@ -311,14 +315,14 @@ fn recovers<W: Workload>(history: &History<W>, members: &[NodeId], views: &[Obse
         let Some((_, view)) = last_at(*node, u64::MAX).filter(|(_, view)| view.told < wanted) else { continue };
         let violation = Violation::of(
             "Each entry reaches every replica in time",
-            format!("{node} never tells its replica of index {}", view.told + 1),
+            format!("{node} never delivered entry {} to its replica", view.told + 1),
             format!(
-                "index {wanted} within {} ms: the leader {} had it at {} ms",
+                "all entries up to index {wanted} within {} ms, because the leader {} had them at {} ms",
                 thousands(LAG_MS),
                 elected.node,
                 thousands(due_ms)
             ),
-            format!("index {} at the end", view.told),
+            format!("only up to index {} by the end of the run", view.told),
         );
         return Err(history.missing(violation, *node, format!("has got no further than index {}", view.told)));
     }
@@ -326,9 +330,9 @@ fn recovers<W: Workload>(history: &History<W>, members: &[NodeId], views: &[Obse
         Some((_, view)) if view.leads_since == leader.leads_since && view.confirmed == leader.confirmed => {
             let violation = Violation::of(
                 "A leader renews its lease",
-                format!("{} leads, but does not renew its `confirmed_ms`", elected.node),
-                "a recent `confirmed_ms` while nothing fails, as stage 5 of `raft_snapshot` asks",
-                format!("no new one for {} ms", thousands(LAG_MS)),
+                format!("{} is the leader, but does not renew its `confirmed_ms`", elected.node),
+                "a recent `confirmed_ms` while there are no faults, as stage 5 of `raft_snapshot` requires",
+                format!("it has not changed for {} ms", thousands(LAG_MS)),
             );
             Err(history.missing(violation, elected.node, "is not confirmed"))
         }
@@ -343,8 +347,9 @@ mod tests {
     #[test]
     fn too_many_messages_name_both_files_and_the_reason() {
         let violation = blame_both_layers("store.rs", Violation::of("A title of the store", "9 were sent", "8", "9"));
-        let start = "in the log (raft_snapshot.rs) or in the store (store.rs): 9 were sent. The check can't tell which, because";
-        assert!(violation.happened.starts_with(start), "{}", violation.happened);
-        assert_eq!(violation.promise, Some("The layers keep to the limit on messages"));
+        assert_eq!(violation.happened, "in the log (raft_snapshot.rs) or in the store (store.rs): 9 were sent");
+        let start = "9 from both layers; either may be at fault, because";
+        assert!(violation.actual.starts_with(start), "{}", violation.actual);
+        assert_eq!(violation.promise, Some("The layers stay within the message limit"));
     }
 }

@@ -71,6 +71,5 @@ fn a_stopped_run_names_both_files_only_if_the_log_is_the_learners() {
     let alone = what_happened(|configs| Box::new(Local::<Spinning, Spinner>::new(configs, |_| false)));
     let layered = what_happened(|configs| Box::new(Local::<Spinning, Spinner>::new(configs, |_| true)));
     assert!(!alone.contains(".rs"), "{alone}");
-    let start = format!("in the log (raft_snapshot.rs) or in the store (store.rs): {alone}.");
-    assert!(layered.starts_with(&start), "{layered}");
+    assert_eq!(layered, format!("in the log (raft_snapshot.rs) or in the store (store.rs): {alone}"));
 }

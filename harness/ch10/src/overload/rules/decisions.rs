@@ -46,14 +46,16 @@ fn undecided_call(ledger: &Ledger<'_>, job: Job, record: &Record) -> Option<(u64
     let violation = Violation::of(
         QUICK_DECISIONS,
         format!(
-            "the gate {} got a call for {job} at {at_ms} ms, and had not started or refused it by {due_ms} ms",
+            "the gate ({}) got a call for {job} at {at_ms} ms, but had not started or refused it by {due_ms} ms",
             gate()
         ),
         format!("`Start`, `Refused` or `Done` within {DECISION_MS} ms"),
         got + &before,
     );
-    let violation =
-        earlier.iter().fold(violation.by_fine_print("Decisions"), |violation, it| violation.because(it.event));
+    // The fine print exempts a call whose job is still in the machine, which matters only if the job was ever started.
+    let was_started = record.starts().any(|start| start.at_us <= call.at_us);
+    let violation = if was_started { violation.by_fine_print("Decisions") } else { violation };
+    let violation = earlier.iter().fold(violation, |violation, it| violation.because(it.event));
     let due_us = call.at_us + DECISION_MS * 1_000;
     let remark = format!("no decision about {job}");
     Some((call.at_us, violation.because(call.event).with_remark_at_us(due_us, Lane::from(gate()), remark)))

@@ -40,13 +40,13 @@ pub const HIDDEN: &str = "a request is served although the gate has failed its c
 
 // The titles of the sentences of the contract that have no check of their own.
 const TRUE_VALUES: &str = "The gate sends only values that were computed for the request";
-const ONLY_REQUESTS: &str = "A client answers only the requests that it got";
-const SAME_REQUEST: &str = "A call has a request as the client got it";
-const NO_LATE_CALL: &str = "No call is sent after the answer";
-const SERVED_AGAIN: &str = "Under light load, a client that has been served for a while is served again";
+const ONLY_REQUESTS: &str = "A client responds only to requests that it has received";
+const SAME_REQUEST: &str = "A call carries the request exactly as the client received it";
+const NO_LATE_CALL: &str = "A client sends no more calls for a request after responding to it";
+const SERVED_AGAIN: &str = "Under light load, a client that has been served for a while keeps being served";
 const LITTLE_WASTE: &str = "Few jobs are wasted under overload";
 const IMPORTANT_SERVED: &str = "Nearly all important requests are served";
-const SHARE_SERVED: &str = "Nearly all requests of a client that asks for little are served";
+const SHARE_SERVED: &str = "A client that asks for little has nearly all of its requests served";
 
 /// The violation that comes first in time, among those that `rule` finds in the records.
 fn earliest_violation(ledger: &Ledger<'_>, rule: impl Fn(Job, &Record) -> Option<(u64, Violation)>) -> Verdict {
@@ -75,7 +75,7 @@ fn false_value(ledger: &Ledger<'_>, job: Job, record: &Record) -> Option<(u64, V
     let (who, value, at_us, event) = sent.chain(got).find(|(_, value, ..)| !record.was_computed(*value))?;
     let computed: Vec<String> = record.values.iter().map(|value| format!("{:?}", value.item)).collect();
     let computed = if computed.is_empty() { "no value".to_owned() } else { computed.join(" and ") };
-    let happened = format!("{who} {value:?} for {job}, but {computed} was computed for that request");
+    let happened = format!("{who} {value:?} for {job}, but the machine computed {computed} for that request");
     let title = if is_passed_on(value) { ONE_ANSWER } else { TRUE_VALUES };
     let violation = Violation::of(title, happened, "a value computed for this request", format!("{value:?}"));
 
@@ -90,16 +90,17 @@ fn false_value(ledger: &Ledger<'_>, job: Job, record: &Record) -> Option<(u64, V
 fn surplus_answer(job: Job, record: &Record) -> Option<(u64, Violation)> {
     match (record.request, &record.answers[..]) {
         (None, [answer, ..]) => {
-            let happened = format!("{} answered request {}, which it never got", job.client, job.id);
+            let happened = format!("{} responded to request {}, which it never received", job.client, job.id);
             Some((
                 answer.at_us,
-                Violation::of(ONLY_REQUESTS, happened, "answers only to requests", "an answer").at(answer.event),
+                Violation::of(ONLY_REQUESTS, happened, "responses only to requests that it received", "a response")
+                    .at(answer.event),
             ))
         }
         (_, [first, second, ..]) => {
-            let happened = format!("{job} was answered at {} ms, and again at {} ms", first.ms(), second.ms());
+            let happened = format!("{job} got a response at {} ms, and another at {} ms", first.ms(), second.ms());
             let violation =
-                Violation::of(ONE_ANSWER, happened, "one answer", format!("{} answers", record.answers.len()));
+                Violation::of(ONE_ANSWER, happened, "one response", format!("{} responses", record.answers.len()));
             Some((second.at_us, violation.at(second.event).because(first.event)))
         }
         _ => None,
@@ -126,11 +127,11 @@ pub fn answers(history: &History, evidence: &mut Evidence) -> Verdict {
             let own =
                 ledger.requests().into_iter().filter(|it| it.job.client == job.client && it.request.ms() <= due_ms);
             let open = plural(own.filter(|it| is_open(it.record)).count() as u64, "open request");
-            let got = answer.map_or("no answer".to_owned(), |answer| format!("an answer at {} ms", answer.ms()));
+            let got = answer.map_or("no response".to_owned(), |answer| format!("a response at {} ms", answer.ms()));
             let violation = Violation::of(
                 ONE_ANSWER,
-                format!("{job} was made at {} ms, and had no answer by {due_ms} ms", request.ms()),
-                format!("an answer within {PATIENCE_MS} ms, with a value or without"),
+                format!("{job} was made at {} ms, but had no response by {due_ms} ms", request.ms()),
+                format!("a response within {PATIENCE_MS} ms, with or without a value"),
                 format!("{got}; {}; {} had {open} at {due_ms} ms", describe_calls(record), job.client),
             );
             return Err(at_end_of_request(violation, RequestEntry { job, request, record }));

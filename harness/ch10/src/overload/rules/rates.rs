@@ -75,16 +75,16 @@ pub fn goodput(history: &History, evidence: &mut Evidence) -> Verdict {
             let waits_ms = requests.iter().filter_map(|RequestEntry { request, record, .. }| {
                 Some(record.starts().next()?.ms().saturating_sub(request.ms()))
             });
-            let waited = waits_ms.max().map_or("none of their jobs was started".to_owned(), |ms| {
-                format!("their jobs were started up to {ms} ms after the request")
+            let waited = waits_ms.max().map_or("no job was started for these requests".to_owned(), |ms| {
+                format!("jobs started up to {ms} ms after their request")
             });
             let violation = Violation::of(
                 GOODPUT,
-                format!("{period}, {offered} requests were made and {count} served; {work}, and had {left} left to do"),
+                format!("{period}, only {count} of {offered} requests were served"),
                 format!(
                     "at least {min_served} served, since the machine could do about {capacity} jobs in {PERIOD_S} s"
                 ),
-                format!("{count} served; {waited}"),
+                format!("{work} and had {left} left to do; {waited}"),
             );
             let lost = requests.iter().find(|RequestEntry { record, .. }| !record.is_served());
             return Err(match lost {
@@ -92,13 +92,13 @@ pub fn goodput(history: &History, evidence: &mut Evidence) -> Verdict {
                 None => violation.with_remark_at_ms(period.until_ms, Lane::WORLD, "too few requests were served"),
             });
         }
-        little_waste(ledger, period, finished.len(), &wasted, &work)?;
+        little_waste(ledger, period, finished.len(), &wasted)?;
     }
     Ok(())
 }
 
-/// Few of the jobs that have finished in a period are wasted. `work` describes these jobs.
-fn little_waste(ledger: &Ledger<'_>, period: Span, finished: usize, wasted: &[&Timed<Work>], work: &str) -> Verdict {
+/// Few of the jobs that have finished in a period are wasted.
+fn little_waste(ledger: &Ledger<'_>, period: Span, finished: usize, wasted: &[&Timed<Work>]) -> Verdict {
     if let Some(first) = wasted.iter().min_by_key(|job| job.at_us)
         && 100 * wasted.len() as u64 > WASTE_PERCENT * finished as u64
     {
@@ -107,14 +107,9 @@ fn little_waste(ledger: &Ledger<'_>, period: Span, finished: usize, wasted: &[&T
             served.flat_map(|record| &record.values).filter(|it| wasted.iter().any(|job| job.event == it.event));
         let violation = Violation::of(
             LITTLE_WASTE,
-            format!("{period}, {work}; a job is wasted if its value serves no request"),
-            format!("at most {WASTE_PERCENT} % of the jobs are wasted"),
-            format!(
-                "{} of {} jobs; {} of them for a request that another job served",
-                wasted.len(),
-                finished,
-                again.count()
-            ),
+            format!("{period}, the machine wasted {} of the {finished} jobs that it finished", wasted.len()),
+            format!("at most {WASTE_PERCENT} % wasted; a job is wasted if its value serves no request"),
+            format!("{} wasted, {} of them for a request that another job served", wasted.len(), again.count()),
         );
         let record = ledger.records.values().find(|record| record.values.iter().any(|it| it.event == first.event));
         let starts = record.into_iter().flat_map(|record| record.starts().take(2)).filter(|it| it.event < first.event);
@@ -149,7 +144,7 @@ pub fn important_first(history: &History, evidence: &mut Evidence) -> Verdict {
     for (period, requests) in periods(history, &checked_ledger(history, evidence)?.requests()) {
         let is_protected = |RequestEntry { request, .. }: &RequestEntry<'_>| request.item.important;
         let title = if requests.iter().all(is_protected) { IMPORTANT_SERVED } else { IMPORTANT_FIRST };
-        few_are_lost(title, requests, is_protected, evidence, &format!("important requests {period}")).map_err(
+        few_are_lost(title, requests, is_protected, evidence, &format!("important requests made {period}")).map_err(
             |violation| {
                 let own = requests.iter().filter(|entry| is_protected(entry)).count();
                 let load =
@@ -175,11 +170,13 @@ pub fn fairness(history: &History, evidence: &mut Evidence) -> Verdict {
             let is_protected = |RequestEntry { job, .. }: &RequestEntry<'_>| job.client == client;
             // The contract protects only a client that asks for at most 3/4 of its share.
             if 4 * requests.iter().filter(|entry| is_protected(entry)).count() <= 3 * share {
-                few_are_lost(title, requests, is_protected, evidence, &format!("requests of {client} {period}"))
+                few_are_lost(title, requests, is_protected, evidence, &format!("requests that {client} got {period}"))
                     .map_err(|violation| {
                         let share = format!("{} a second ({CAPACITY_PER_S} ÷ {clients} clients)", per_s(share));
-                        let expected =
-                            format!("{}: {client} asks for at most 3/4 of its share of {share}", violation.expected);
+                        let expected = format!(
+                            "{}, since {client} asks for at most 3/4 of its share of {share}",
+                            violation.expected
+                        );
                         Violation { expected, actual: describe_loads(ledger, period, requests, client), ..violation }
                     })?;
             }
@@ -198,10 +195,10 @@ fn describe_loads(ledger: &Ledger<'_>, period: Span, requests: &[RequestEntry<'_
     let request_count =
         |client: &NodeId| requests.iter().filter(|RequestEntry { job, .. }| job.client == *client).count();
     let clients = (0..ledger.history.run.nodes - 2).map(client);
-    let loads = Vec::from_iter(clients.clone().map(|client| format!("{client} {}", per_s(request_count(&client)))));
+    let loads = Vec::from_iter(clients.clone().map(|client| format!("{} at {client}", per_s(request_count(&client)))));
     let served = |client: NodeId| {
         let own = ledger.records.iter().filter(|(job, record)| job.client == client && record.is_served());
-        format!("{client} {}", own.filter(|(_, record)| record.answers[0].ms() < period.from_ms).count())
+        format!("{} at {client}", own.filter(|(_, record)| record.answers[0].ms() < period.from_ms).count())
     };
     let busiest = clients.filter(|client| *client != victim).max_by_key(request_count);
     let before = Vec::from_iter([victim].into_iter().chain(busiest).map(served)).join(", ");
@@ -230,8 +227,8 @@ fn few_are_lost(
     let violation = Violation::of(
         title,
         format!("{count} of the {all} {description} were not served, while {others_served} other requests were"),
-        format!("at most {max_lost} not served ({LOSS_PERCENT} %)"),
-        format!("{count} not served"),
+        format!("at most {max_lost} unserved ({LOSS_PERCENT} %)"),
+        format!("{count} unserved"),
     );
     // The choice that went against the first of them: another job was started while it was open.
     let RequestEntry { record, .. } = lost[0];

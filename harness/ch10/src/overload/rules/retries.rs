@@ -64,11 +64,11 @@ pub fn retries(history: &History, evidence: &mut Evidence) -> Verdict {
         let got = plural(requests as u64, "request");
         let violation = Violation::of(
             FEW_RETRIES,
-            format!("{client} sent {retries} retries to {} {span}, and got {got} in that time", gate()),
+            format!("{client} sent {retries} retries to {} {span}, while receiving {got}", gate()),
             format!(
-                "at most {max_retries} retries: {SPARE_RETRIES}, plus one for every {REQUESTS_PER_RETRY} of the {got}"
+                "at most {max_retries} retries: {SPARE_RETRIES}, plus one per {REQUESTS_PER_RETRY} requests received"
             ),
-            format!("{retries} retries; before that time it had got {saved}, and retried {spent}"),
+            format!("{retries} retries; before that period it had received {saved} and retried {spent}"),
         );
         return Err(violation.at(events[&last_us]).because(events[&first_us]));
     }
@@ -85,10 +85,11 @@ fn calls_are_valid(ledger: &Ledger<'_>) -> Verdict {
             let got =
                 record.request.map_or("no such request".to_owned(), |request| format!("Request({:?})", request.item));
             let sent = format!("Call({:?})", call.item);
-            let happened = format!("{} sent {sent} to {}, but it had got {got}", job.client, gate());
+            let happened = format!("{} sent {sent} to {}, but it had received {got}", job.client, gate());
             return Some((
                 call.at_us,
-                Violation::of(SAME_REQUEST, happened, "the request as the client got it", sent).at(call.event),
+                Violation::of(SAME_REQUEST, happened, "the request exactly as the client received it", sent)
+                    .at(call.event),
             ));
         }
         if let Some(answer) = record.answers.first()
@@ -96,19 +97,19 @@ fn calls_are_valid(ledger: &Ledger<'_>) -> Verdict {
         {
             let at_ms = sent_us(call) / 1_000;
             let happened = format!(
-                "{job} was answered at {} ms, but a call for it left for {} at {at_ms} ms",
+                "{job} got its response at {} ms, but a call for it was still sent to {} at {at_ms} ms",
                 answer.ms(),
                 gate()
             );
             let violation =
-                Violation::of(NO_LATE_CALL, happened, "no call after the answer", format!("a call at {at_ms} ms"));
+                Violation::of(NO_LATE_CALL, happened, "no call after the response", format!("a call at {at_ms} ms"));
             return Some((call.at_us, violation.at(call.event).because(answer.event)));
         }
         // Nodes read whole milliseconds, so the contract tolerates an error of less than one.
         let pair = record.calls.windows(2).find(|pair| pair[1].at_us - pair[0].at_us <= (BACKOFF_MS - 1) * 1_000)?;
         let apart = format!("{} ms apart", (pair[1].at_us - pair[0].at_us) / 1_000);
-        let happened = format!("two calls for {job} reached {} {apart}", gate());
-        let expected = format!("at least {BACKOFF_MS} ms");
+        let happened = format!("two calls for {job} reached {} only {apart}", gate());
+        let expected = format!("at least {BACKOFF_MS} ms apart");
         Some((
             pair[1].at_us,
             Violation::of(FEW_RETRIES, happened, expected, apart).at(pair[1].event).because(pair[0].event),

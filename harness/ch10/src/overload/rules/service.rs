@@ -38,7 +38,7 @@ pub fn served_promptly(history: &History, evidence: &mut Evidence) -> Verdict {
         return Ok(());
     };
     let (title, why) = match had_trouble {
-        true => (RECOVERS, format!("recovery was due by {} ms", judged.from_ms)),
+        true => (RECOVERS, format!("the service should have recovered by {} ms", judged.from_ms)),
         false => (PROMPT, "nothing had failed".to_owned()),
     };
     Err(not_served(title, ledger, entry, PROMPT_MS, &format!("load was light and {why}")))
@@ -67,15 +67,11 @@ pub fn hidden_failures(history: &History, evidence: &mut Evidence) -> Verdict {
                 continue;
             }
             if !record.is_served() {
-                let (title, failed) = if nearby_failures.is_empty() {
-                    (SERVED_AGAIN, "no call")
-                } else {
-                    (FAILURE_HIDDEN, "only one call")
-                };
-                let good = format!("the {GOOD_REQUESTS} requests before it were served");
-                let although = format!("{good}, and the gate failed {failed} of {client} {span}");
-                let violation =
-                    not_served(title, ledger, entry, PATIENCE_MS, &although).by_fine_print("A single failure");
+                let (title, failed) =
+                    if nearby_failures.is_empty() { (SERVED_AGAIN, "none") } else { (FAILURE_HIDDEN, "only one") };
+                let good = format!("the previous {GOOD_REQUESTS} were served");
+                let although = format!("{good} and {failed} of {client}'s calls failed meanwhile");
+                let violation = not_served(title, ledger, entry, PATIENCE_MS, &although);
                 return Err(nearby_failures
                     .iter()
                     .fold(violation, |violation, failure| violation.because(failure.event)));
@@ -111,9 +107,9 @@ fn not_served(
 ) -> Violation {
     let ms = record.answers.first().map_or(0, |answer| answer.ms().saturating_sub(request.ms()));
     let outcome = match record.answers.first().map(|answer| answer.item) {
-        None => "was never answered".to_owned(),
+        None => "never got a response".to_owned(),
         Some(Some(_)) => format!("got its value after {ms} ms"),
-        Some(None) => format!("was given up after {ms} ms"),
+        Some(None) => format!("ended without a value after {ms} ms"),
     };
     let happened = format!("{job} (made at {} ms) {outcome}, although {although}", request.ms());
     // The client's earlier calls hint at the cause: an empty retry budget, or an open circuit breaker.
@@ -123,9 +119,14 @@ fn not_served(
         Vec::from_iter(own.flat_map(|(_, it)| it.calls.iter().skip(skipped)).filter(|it| it.at_us < request.at_us));
     let before = match earlier.iter().max_by_key(|it| it.at_us) {
         Some(last) => {
-            format!("{}'s last {noun} before it came at {} ms ({} in all)", job.client, last.ms(), earlier.len())
+            format!(
+                "before this request, {}'s last {noun} was at {} ms ({} in all)",
+                job.client,
+                last.ms(),
+                earlier.len()
+            )
         }
-        None => format!("no {noun} of {} came before it", job.client),
+        None => format!("before this request, {} had sent no {noun}", job.client),
     };
     let violation = Violation::of(
         title,

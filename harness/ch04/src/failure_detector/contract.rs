@@ -134,7 +134,7 @@ pub const WINDOW_MS: u64 = 10_000;
 ///     times and in circumstances that no promise names.
 /// 13. **A near miss.** A timeout that has grown to about the length of a stutter's pauses may get through many of them
 ///     before it expires. So after the time to learn, each node may suspect the node that stutters once more, for at
-///     most [`NEAR_MISS_MS`] ms.
+///     most [`NEAR_MISS_MS`] ms. This does not apply to pauses of the full [`STILL_MS`] ms.
 pub trait FailureDetector: Process<Config = (), Input = Infallible, Output = Infallible> {
     /// The nodes that this node suspects to be dead right now. A suspicion has to come from a handler: time that passes
     /// without a handler changes nothing.

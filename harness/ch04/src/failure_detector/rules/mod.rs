@@ -18,7 +18,7 @@ use render::explain::plural;
 use sim::{Fault, Lane};
 
 use super::contract::{
-    DETECT_MS, LEARN_MS, MESSAGES_A_WINDOW, NEAR_MISS_MS, SETTLE_MS, SLIP_MS, START_MS, TRUST_MS, WINDOW_MS,
+    DETECT_MS, LEARN_MS, MESSAGES_A_WINDOW, NEAR_MISS_MS, SETTLE_MS, SLIP_MS, START_MS, STILL_MS, TRUST_MS, WINDOW_MS,
 };
 use super::world::{MAX_NODES, MAX_SMALL_CLUSTER};
 use super::{AFTER_A_CRASH, AFTER_A_PARTITION, AFTER_A_PAUSE, ALL_IS_KNOWN, CRASH_IS_NOTICED, FEW_MESSAGES};
@@ -149,7 +149,9 @@ fn trust_returns(timeline: &Timeline<'_>, episode: &FaultPeriod) -> Verdict {
 /// In this period nobody suspects a node that stutters, apart from one near miss of each other node.
 fn stutter_is_learned(timeline: &Timeline<'_>, node: NodeId, pause_ms: u64, period_ms: Range<u64>) -> Verdict {
     let learned_ms = period_ms.start;
-    let is_brief = |it: &Suspicion<'_>| it.until_ms.min(period_ms.end) <= it.from_ms + NEAR_MISS_MS;
+    // The longest pause is a constant of the contract, so a timeout has no reason to end just above it.
+    let is_brief =
+        |it: &Suspicion<'_>| pause_ms < STILL_MS && it.until_ms.min(period_ms.end) <= it.from_ms + NEAR_MISS_MS;
     let is_repeated = |it: &Suspicion<'_>| {
         timeline.suspicion_during(learned_ms..it.from_ms, |earlier| earlier.of == node && earlier.by == it.by).is_some()
     };

@@ -8,3 +8,6 @@ pub use crate::play::{
     PromiseViolation as Broken, kept_tokens as kept, validate_moves as check,
 };
 pub use crate::token::{MAX_BYTES as MOST_BYTES, MAX_INDICES as MOST_PLACES, parse as parts};
+
+/// The title that stood above the source line of a panic.
+pub const TITLE_OF_PANIC: &str = "the line that panics";

@@ -103,6 +103,9 @@ pub enum OptionalFrame {
     /// The current check holds, but its runs have shown something that is a bad idea. The flag `--verdict-first` asks
     /// for it.
     Warned(String),
+    /// The code under test has not returned control for a moment, and this sentence says where it is. It holds until the
+    /// next [`Frame`]. The flag `--verdict-first` asks for it.
+    Stalled(String),
 }
 
 /// How far a long run has come.

@@ -119,7 +119,8 @@ pub struct Counterexample {
     pub entries_before: usize,
     /// A diagram of the events that led to the failure.
     pub diagram: Text,
-    /// The clients' operations, drawn as time intervals, if the failure is about them.
+    /// A drawing that belongs to the verdict: the clients' operations as time intervals, if the failure is about them.
+    /// On a screen, a panic has its place and its source line here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub intervals: Option<Text>,
     /// Where the lesson explains it: `ch01#flaky_rpc`.
@@ -134,9 +135,8 @@ pub struct Counterexample {
 /// then in the code for any stage.
 pub const WITHOUT_A_CRASH: &str = "The promises hold even without a crash";
 
-/// The title above the source line of a panic, which ends a story's [diagram](Counterexample::diagram). In a story
-/// without events, nothing stands before it.
-pub const TITLE_OF_PANIC: &str = "the line that panics";
+#[doc(hidden)]
+pub use crate::compat::TITLE_OF_PANIC;
 
 /// The parts of a story that only a screen needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -147,7 +147,8 @@ pub struct Screen {
     pub events: u32,
     /// The diagram in ever fewer lines.
     pub shorter_diagrams: Vec<Text>,
-    /// The states of the nodes at a deadline that was missed.
+    /// The state of the accused node, after those of the others if a deadline was missed. Each begins at the margin, and
+    /// its further lines are indented.
     pub held: Text,
 }
 

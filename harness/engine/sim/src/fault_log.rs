@@ -26,7 +26,7 @@ pub struct FaultLog {
     /// The arrivals of the [late copies](crate::Trace::record_late_copies) that the exercise's own nodes have sent, in
     /// order.
     pub late_copies: Vec<EventId>,
-    /// The requests whose node was chosen during the run, in order.
+    /// The requests whose node or time was chosen during the run, in order.
     pub aimed_requests: Vec<AimedRequest>,
     /// The effect of each fault, once the run has ended.
     pub(crate) effects: Vec<FaultEffect>,

@@ -60,6 +60,7 @@ pub fn lasts_until_ms(goal_ms: u64) {
 
 /// Forgets what was noted about the previous run.
 pub fn begin_run() {
+    crate::running::end();
     [&WAKE_UPS, &TIMERS, &GOAL_MS].into_iter().for_each(|count| count.store(0, Relaxed));
 }
 
@@ -75,6 +76,11 @@ pub fn computing<T>(call: impl FnOnce() -> T) -> T {
     IS_COMPUTING.store(true, Relaxed);
     let _until_the_call_ends = Computing;
     call()
+}
+
+/// The virtual time of the last [beat](beat_at_ms) that had one.
+pub fn now_ms() -> u64 {
+    NOW_MS.load(Relaxed)
 }
 
 /// Whether there was a [`beat`] since the last call.

@@ -56,6 +56,7 @@ pub mod process;
 mod queue;
 pub mod remote;
 pub mod replayed;
+pub mod running;
 mod slab;
 pub mod swarm;
 pub mod testing;

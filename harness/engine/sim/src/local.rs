@@ -15,6 +15,7 @@ use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, Ra
 use crate::inspect;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
+use crate::running::{self, HandlerKind};
 use crate::slab::{Slab, Timers};
 use crate::upkeep::LogMessage;
 
@@ -126,7 +127,7 @@ where
         &mut self,
         node: NodeId,
         moment: ClockReading,
-        reason: Option<Reason>,
+        (kind, reason): (HandlerKind, Option<Reason>),
         effects: &mut Vec<Effect>,
         handler: impl FnOnce(&mut Option<P>, &mut Context<'_, P>),
     ) {
@@ -147,8 +148,10 @@ where
             effects,
         };
         // The call is recorded first, because the handler may panic.
-        let is_recorded = reason.map(inspect::record_call).is_some();
+        let is_recorded = reason.map(|reason| inspect::record_call(kind, reason)).is_some();
+        running::begin(node, kind);
         handler(process, &mut context);
+        running::end();
         if is_recorded {
             inspect::record_effects(&effects[earlier_effects..]);
         }
@@ -166,7 +169,9 @@ where
         self.nodes[node.index()].memory = memory;
         let config = &self.nodes[node.index()].config;
         let reason = inspect::is_recording_calls().then(|| Reason::Boot { seed, config: config.to_bytes() });
-        self.step(node, moment, reason, effects, |process, context| *process = Some(P::boot(context)));
+        self.step(node, moment, (HandlerKind::Boot, reason), effects, |process, context| {
+            *process = Some(P::boot(context))
+        });
     }
 
     fn message(
@@ -183,7 +188,7 @@ where
             bytes: self.message_bytes(message),
         });
         let message = self.messages.take_or_clone(message);
-        self.step(node, moment, reason, effects, |process, context| {
+        self.step(node, moment, (HandlerKind::Message, reason), effects, |process, context| {
             let process = process.as_mut().expect("the world delivers only to nodes that are up");
             process.on_message(from, message, context);
         });
@@ -192,7 +197,7 @@ where
     fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>) {
         let reason = inspect::is_recording_calls().then(|| Reason::Timer(self.describe_timer(node, timer)));
         let timer = self.nodes[node.index()].memory.timers.expire(timer);
-        self.step(node, moment, reason, effects, |process, context| {
+        self.step(node, moment, (HandlerKind::Timer, reason), effects, |process, context| {
             let process = process.as_mut().expect("a node that is down has no timers");
             process.on_timer(timer, context);
         });
@@ -201,7 +206,7 @@ where
     fn input(&mut self, node: NodeId, input: Handle, moment: ClockReading, effects: &mut Vec<Effect>) {
         let input = self.inputs.take(input).expect("a request is made once");
         let reason = inspect::is_recording_calls().then(|| Reason::Request(input.to_bytes()));
-        self.step(node, moment, reason, effects, |process, context| {
+        self.step(node, moment, (HandlerKind::Input, reason), effects, |process, context| {
             let process = process.as_mut().expect("the world hands requests only to nodes that are up");
             process.on_input(input, context);
         });

@@ -82,7 +82,7 @@ fn a_crash_that_loses_a_write_is_drawn_among_many_that_do_not() {
         poll_rounds(&mut trace, nth * 100 + 10, yes(5));
     }
     let drawn = drawn(trace);
-    assert!(drawn.contains("╳ has crash 4") && !drawn.contains("╳ has crash 5"), "{drawn}");
+    assert!(drawn.contains("╳  n2: has crash 4") && !drawn.contains("╳  n2: has crash 5"), "{drawn}");
 }
 
 #[test]

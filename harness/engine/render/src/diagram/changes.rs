@@ -2,7 +2,7 @@
 
 use report::debug_text::{DebugStruct, collection, is_name_char, key_and_value, name_and_value};
 
-use super::values::compact;
+use super::values::{compact, counted, without_inner_names};
 use crate::canvas::truncate;
 
 /// A value is cut to this many characters.
@@ -24,20 +24,44 @@ const NEAR_A_LIMIT: u128 = 1_000;
 /// The text with each long number cut to its last digits.
 pub(super) fn with_short_numbers(text: &str) -> String {
     let is_a_limit = |number: u128| (0..=64).any(|power| number.abs_diff(1 << power) <= NEAR_A_LIMIT);
-    let short = |run: &[char]| {
-        let run: String = run.iter().collect();
-        match run.len() > MAX_DIGITS && run.parse().is_ok_and(|number| !is_a_limit(number)) {
+    let letters: Vec<char> = text.chars().collect();
+    let mut out = String::new();
+    for run in letters.chunk_by(|one, next| one.is_ascii_digit() == next.is_ascii_digit()).map(String::from_iter) {
+        let is_fraction = out.strip_suffix('.').is_some_and(|rest| rest.ends_with(|it: char| it.is_ascii_digit()));
+        out += &match run.len() > MAX_DIGITS && run.parse().is_ok_and(|number| !is_a_limit(number)) {
+            true if is_fraction => format!("{}…", &run[..LAST_DIGITS]),
             true => format!("…{}", &run[run.len() - LAST_DIGITS..]),
             false => run,
-        }
-    };
-    let letters: Vec<char> = text.chars().collect();
-    letters.chunk_by(|one, next| one.is_ascii_digit() == next.is_ascii_digit()).map(short).collect()
+        };
+    }
+    out
 }
 
 /// A value as a step shows it.
 pub(super) fn shown(value: &str) -> String {
-    truncate(&with_short_numbers(&compact(value)), MAX_VALUE_CHARS)
+    fitted(&with_short_numbers(value), MAX_VALUE_CHARS)
+}
+
+/// A value in at most this many characters. It loses the names of inner fields first, then all names, and then its
+/// middle if it is a collection, or else its end.
+pub(super) fn fitted(value: &str, max_chars: usize) -> String {
+    let fits = |text: &String| text.chars().count() <= max_chars;
+    let forms: [fn(&str) -> String; 3] = [counted, without_inner_names, compact];
+    forms.into_iter().map(|form| form(value)).find(fits).unwrap_or_else(|| {
+        let value = with_short_numbers(&compact(value));
+        let items = collection(&value).unwrap_or_default();
+        let with_ends = |count: usize| {
+            let kept = [&items[..count / 2], &["…"], &items[items.len() - count.div_ceil(2)..]].concat();
+            format!("{}{}{}", &value[..1], kept.join(", "), &value[value.len() - 1..])
+        };
+        let shorter = (1..items.len()).map(with_ends).take_while(fits).last();
+        shorter.filter(|_| !fits(&value)).unwrap_or_else(|| truncate(&value, max_chars))
+    })
+}
+
+/// Whether a text is only the beginning of a state or a value that was too large to record.
+pub(super) fn is_cut(text: &str) -> bool {
+    text.ends_with('…')
 }
 
 /// Items with commas between them. Equal ones that follow each other are counted, and a long list loses its middle.
@@ -76,6 +100,9 @@ pub(super) fn changes(path: &str, before: &str, after: &str) -> Vec<String> {
     if before == after {
         return Vec::new();
     }
+    if is_cut(before) || is_cut(after) {
+        return of_cut_value(path, before, after);
+    }
     let of_parts = of_struct(path, before, after)
         .or_else(|| of_collection(path, before, after))
         .or_else(|| of_wrapper(path, before, after));
@@ -83,6 +110,20 @@ pub(super) fn changes(path: &str, before: &str, after: &str) -> Vec<String> {
         let name = if path.is_empty() { String::new() } else { format!("{path}: ") };
         vec![format!("{name}{} → {}", shown(before), shown(after))]
     })
+}
+
+/// The changes that can be seen in the beginnings of two values.
+fn of_cut_value(path: &str, before: &str, after: &str) -> Vec<String> {
+    if let (Some((old_name, old)), Some((name, new))) = (fields_of(before), fields_of(after))
+        && old_name == name
+    {
+        let fields = old.iter().zip(&new).filter(|((old_name, _), (name, _))| old_name == name);
+        return fields.flat_map(|((name, old), (_, new))| changes(&below(path, name), old, new)).collect();
+    }
+    // A cut may drop the last digits of a number, so only the common length is compared.
+    let [old, new] = [before, after].map(|text| text.trim_end_matches('…'));
+    let name = if path.is_empty() { "the state" } else { path };
+    Vec::from_iter((!old.starts_with(new) && !new.starts_with(old)).then(|| format!("{name} changes")))
 }
 
 fn of_struct(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
@@ -96,7 +137,10 @@ fn of_struct(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
 /// A long value such as `Journal([…])` changes by what it holds.
 fn of_wrapper(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
     let [(old_name, old), (name, new)] = [wrapped(before)?, wrapped(after)?];
-    (old_name == name && !is_short(before, after)).then(|| changes(path, old, new))
+    // The name may be that of a variant.
+    let field = path.split(" (").next().unwrap_or(path);
+    let path = if name == "Some" || path.is_empty() { path.to_owned() } else { format!("{field} ({name})") };
+    (old_name == name && !is_short(before, after)).then(|| changes(&path, old, new))
 }
 
 /// The name of a tuple with one field, and that field.
@@ -200,7 +244,7 @@ mod tests {
         assert_eq!(changes("log", &log(", 1, 2"), &log(", 3")), ["log loses 1, 2", "log gains 3"]);
         let peers = |next: [u8; 3]| format!("[{}]", next.map(|next| format!("Progress {{ next: {next} }}")).join(", "));
         assert_eq!(changes("peers", &peers([1, 1, 1]), &peers([2, 1, 2])), ["peers[0, 2].next: 1 → 2"]);
-        assert_eq!(changes("peers", "[]", &peers([1, 1, 1])), ["peers: [] → [Progress(1) ×3]"]);
+        assert_eq!(changes("peers", "[]", &peers([1, 1, 1])), ["peers gains Progress { next: 1 } ×3"]);
         let map = |more: &str| format!("{{n1: At {{ ms: 1000000 }}, n2: At {{ ms: 2000000 }}{more}}}");
         assert_eq!(
             changes("seen", &map(", n3: 1, n4: 1"), &map(", n3: 2, n5: 7")),
@@ -213,14 +257,30 @@ mod tests {
         let journal = |last: &str| format!("Service(Journal([(Book, 1), (Book, 2){last}]))");
         assert_eq!(
             changes("service", &journal(""), &journal(", (Cancel, 2), (Cancel, 1)")),
-            ["service gains (Cancel, 2), (Cancel, 1)"]
+            ["service (Journal) gains (Cancel, 2), (Cancel, 1)"]
         );
         assert_eq!(changes("vote", "Some(n1)", "Some(n2)"), ["vote: Some(n1) → Some(n2)"]);
     }
 
     #[test]
+    fn a_field_that_is_cut_short_has_changed_only_if_its_beginning_has() {
+        let state = |beats, table| format!("Node {{ beats: {beats}, table: [{table}…");
+        assert_eq!(changes("", &state(9, "1, 2, 3"), &state(10, "1, 2, ")), ["beats: 9 → 10"]);
+        assert_eq!(changes("", &state(9, "1, 2, 3"), &state(9, "1, 7, 3")), ["table changes"]);
+    }
+
+    #[test]
+    fn a_long_value_loses_inner_names_before_its_middle() {
+        let log = format!("[{}]", [1, 2, 3, 4].map(|term| format!("Entry {{ term: {term} }}")).join(", "));
+        assert_eq!(fitted(&log, 80), log);
+        assert_eq!(fitted(&log, 40), "[Entry(1), Entry(2), Entry(3), Entry(4)]");
+        assert_eq!(fitted(&log, 25), "[Entry(1), …, Entry(4)]");
+    }
+
+    #[test]
     fn a_change_of_variant_shows_both_values_and_a_random_number_its_last_digits() {
-        assert_eq!(changes("", "Up { id: 9109525823767038820 }", "Down"), ["Up(…8820) → Down"]);
+        assert_eq!(changes("", "Up { id: 9109525823767038820 }", "Down"), ["Up { id: …8820 } → Down"]);
+        assert_eq!(changes("", "5.714285714285714", "0.5"), ["5.7142… → 0.5"]);
         assert_eq!(changes("", "4294967295", "0"), ["4294967295 → 0"]);
     }
 }

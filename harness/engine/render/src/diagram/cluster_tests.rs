@@ -32,15 +32,15 @@ fn a_lane_that_is_down_has_no_lifeline_until_it_boots() {
         &trace,
         &View::default(),
         r"
-   ms  n1              n2                          n3
-  1→4  ├── write 1 ───▶│                           │
-    5  │               ╳ crashes                   │
-  6→9  ├── write 1 ───────────────────────────────▶│
-10→12  │                  n2 is down ╳── write 1 ──┤
-    ⋮  ⋮  188 ms                                   ⋮
-  200  ● waits                                     │
-    ⋮  ⋮  100 ms                                   ⋮
-  300  │               ▲ boots from its disk       │
+   ms  n1 n2 n3
+  1→4  ├─▶│  │  write 1
+    5  │  ╳  │  n2: crashes
+  6→9  ├────▶│  write 1
+10→12  │   ╳─┤  lost (n2 is down): write 1 to n2
+    ⋮  ⋮     ⋮  188 ms
+  200  ●     │  n1: waits
+    ⋮  ⋮     ⋮  100 ms
+  300  │  ▲  │  n2: boots from its disk
 ",
     );
 }
@@ -58,12 +58,12 @@ fn what_boots_first_was_down_before() {
         &trace,
         &View::default(),
         r"
-   ms  n1             n2             n3
-    0  ▲              ▲ boots
-    0  │              │              ○ not there yet
-  1→4  ├── hello ────▶│
-   20  │              │              ▲ joins
-21→24  ├── hello ─────┼─────────────▶│
+   ms  n1 n2 n3
+    0  ▲  ▲     n1, n2: boots
+    0  │  │  ○  n3: not there yet
+  1→4  ├─▶│     hello
+   20  │  │  ▲  n3: joins
+21→24  ├──┼─▶│  hello
 ",
     );
 }
@@ -80,13 +80,13 @@ fn a_paused_lane_has_a_double_line() {
         &trace,
         &View::default(),
         r"
- ms  n1                n2             n3
-  0  ● takes the lock  │              │
-  5  │                 ╥ pauses       │
-6→9  ├── write 1 ──────╫─────────────▶│
-  ⋮  ⋮  91 ms          ║              ⋮
-100  │                 ║              ● waits
-110  │                 ╨ goes on      │
+ ms  n1 n2 n3
+  0  ●  │  │  n1: takes the lock
+  5  │  ╥  │  n2: pauses
+6→9  ├──╫─▶│  write 1
+  ⋮  ⋮  ║  ⋮  91 ms
+100  │  ║  ●  n3: waits
+110  │  ╨  │  n2: goes on
 ",
     );
 }
@@ -102,10 +102,10 @@ fn what_happens_to_the_network_is_a_rule_across_all_lanes() {
         &trace,
         &View::default(),
         r"
-ms  n1                             n2             n3
- 0  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌
- 5  ├── write 1 to n3 ──╳ cut off  │              │
- 9  ╌╌ network heals ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
+ms  n1 n2 n3
+ 0  ╌╌ network partition: n1 n2 │ n3 ╌╌
+ 5  ├─╳│  │  lost (cut off): write 1 to n3
+ 9  ╌╌ network heals ╌╌
 ",
     );
     assert_drawn(
@@ -116,8 +116,8 @@ ms
  0  network
     partition: n1 n2
     │ n3
- 5  n1 → n3: write
-    1: cut off
+ 5  lost (cut off):
+    n1 → n3: write 1
  9  network heals
 ",
     );
@@ -131,7 +131,7 @@ fn the_world_can_be_what_is_in_focus() {
         &trace,
         &View::of(focus),
         r"
-ms  n1             n2             n3
+ms  n1 n2 n3
  0  ╌╌ nothing is decided any more ╌╌ ◀
 ",
     );
@@ -153,14 +153,13 @@ fn crashes_and_splits_belong_to_what_led_to_the_focus() {
         &trace,
         &View::of(focus),
         r"
-… 3 events not shown; the replay shows them all
- ms  n1                                n2                   n3
-  1  ├── write 1 to n3 ╌╌              │                    │
-  2  │                                 │                    ╳ crashes
-1→3  │╌╌ write 1 to n3 ──╳ n3 is down  │
-  5  ╌╌ network partition ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
-6→8  ├── done ────────────────────────▶│
-  9  │                                 ● says it is done ◀
+… 1 event not shown; the replay shows them all
+ ms  n1 n2 n3
+1→3  ├─╳│  │  lost (n3 is down): write 1 to n3
+  2  │  │  ╳  n3: crashes
+  5  ╌╌ network partition ╌╌
+6→8  ├─▶│     done
+  9  │  ●     n2: says it is done ◀
 ",
     );
 }
@@ -179,14 +178,13 @@ fn what_is_wrong_elsewhere_at_the_same_instant_belongs_to_the_story() {
         &trace,
         &View::of(focus),
         r"
-… 1 event not shown; the replay shows them all
- ms  n1                   n2                  n3
-1→6  │◀───────────────────┼───── late lease ──┤
-  2  │                    │                   ● says nothing of this
-7→9  │                    │◀───────── lease ──┤
-  8  ● an earlier remark  │                   │
-  9  ● holds it, too      │                   │
-  9  │                    ● holds the lock ◀  │
+ ms  n1 n2 n3
+1→6  │◀─┼──┤  late lease
+  2  │  │  ●  n3: says nothing of this
+7→9  │  │◀─┤  lease
+  8  ●  │  │  n1: an earlier remark
+  9  ●  │  │  n1: holds it, too
+  9  │  ●  │  n2: holds the lock ◀
 ",
     );
 }
@@ -208,16 +206,16 @@ fn what_repeats_is_summarised_where_there_is_too_much() {
         &View { max_rows: 10, ..View::of(focus) },
         r"
 … 73 events summarised; the replay shows them all
-     ms  n1                    n2                  n3
-      0  ● leads               │                   │
- 20→563  ├── heartbeat ×28 ───▶│                   │
-580→583  ├── heartbeat(29) ───▶│                   │
-    601  │                     ● asks              │
-610→770  │                     ● timer fires ×17   │
-    780  │                     ● timer fires       │
-    790  │                     ● timer fires       │
-    800  │                     ● timer fires       │
-    900  │                     ● follows nobody ◀  │
+     ms  n1 n2
+      0  ●  │  n1: leads
+ 20→563  ├─▶│  heartbeat ×28
+580→583  ├─▶│  heartbeat(29)
+    601  │  ●  n2: asks
+610→770  │  ●  n2: timer fires ×17
+    780  │  ●  n2: timer fires
+    790  │  ●  n2: timer fires
+    800  │  ●  n2: timer fires
+    900  │  ●  n2: follows nobody ◀
 ",
     );
 }
@@ -236,17 +234,17 @@ fn what_the_focus_cannot_be_understood_without_is_shown_wherever_it_happened() {
         &View { max_rows: 10, because: vec![first], ..View::of(focus) },
         r"
 … 50 events summarised; the replay shows them all
-     ms  n1                    n2             n3
-    5→8  │                     ├── read ─────▶│
-      9  │                     │              ● answers 7
- 20→103  ├── heartbeat ×5 ────▶│              │
-120→123  ├── heartbeat(6) ────▶│              │
-140→143  ├── heartbeat(7) ────▶│              │
-160→543  ├── heartbeat ×20 ───▶│              │
-560→563  ├── heartbeat(28) ───▶│              │
-580→583  ├── heartbeat(29) ───▶│              │
-      ⋮  ⋮  317 ms             ⋮              ⋮
-    900  │                     ● answers 6 ◀  │
+     ms  n1 n2 n3
+    5→8  │  ├─▶│  read
+      9  │  │  ●  n3: answers 7
+ 20→103  ├─▶│  │  heartbeat ×5
+120→123  ├─▶│  │  heartbeat(6)
+140→143  ├─▶│  │  heartbeat(7)
+160→543  ├─▶│  │  heartbeat ×20
+560→563  ├─▶│  │  heartbeat(28)
+580→583  ├─▶│  │  heartbeat(29)
+      ⋮  ⋮  ⋮  ⋮  317 ms
+    900  │  ●  │  n2: answers 6 ◀
 ",
     );
 }
@@ -259,36 +257,30 @@ fn five_nodes_and_a_leader_that_comes_back_fit_on_a_screen() {
         &View::of(focus),
         r#"
 … 480 events summarised; the replay shows them all
-             ms  n1                              n2                       n3         n4     n5
-              0  ▲                               ▲                        ▲          ▲      ▲ boots
-            150  ● election timeout, term 1      │                        │          │      │
-      150→156.2  ├──╌ vote? term 1 to the others │                        │          │      │
-    153.8→160.2  │◀─╌ yes term 1 from the others │                        │          │      │
-            162  ● leader of term 1              │                        │          │      │
+             ms  n1 n2 n3 n4 n5
+              0  ▲  ▲  ▲  ▲  ▲  n1–n5: boots
+            150  ●  │  │  │  │  n1: election timeout, term 1
+      150→156.2  ├─▶┼─▶┼─▶┼─▶│  vote? term 1
+    153.8→160.2  │◀─┼──┼──┼──┤  yes term 1
+            162  ●  │  │  │  │  n1: leader of term 1
   203.8→1,660.2  ⋮ append term 1 ×120 from n1; ok ×120
-          1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
-          1,675  ╳ crashes, loses what was not   │                        │          │      │
-                   synced                        │                        │          │      │
-          1,676                                  │                        ╥ pauses   │      │
-          1,820                                  ● election timeout, term ║          │      │
-                                                 │ 2                      ║          │      │
-          1,821                                  │                        ╨ goes on  │      │
-        1,821.5  ╌╌ network heals ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
-    1,822→1,825       n1 is down ╳ vote? term 2 ─┤                        │          │      │
-  1,822→1,828.2                                  ├──╌ vote? term 2 to     │          │      │
-                                                 │    n3–n5               │          │      │
-1,826.6→1,832.2                                  │◀─╌ yes term 2 from     │          │      │
-                                                 │    n3–n5               │          │      │
-          1,834                                  ● leader of term 2       │          │      │
-    1,870→1,873      n1 is down ╳ append term 2 ─┤                        │          │      │
-  1,870→1,876.2                                  ├──╌ append term 2 to    │          │      │
-                                                 │    n3–n5               │          │      │
-1,874.6→1,880.2                                  │◀─╌ ok from n3–n5       │          │      │
-          1,890  ▲ boots from its disk           │                        │          │      │
-  1,920→1,926.2  ├──╌ append term 1 to the       │                        │          │      │
-                 │    others                     │                        │          │      │
-1,923.8→1,930.2  │◀─╌ no from the others         │                        │          │      │
-          1,935  ● still leader of term 1 ◀      │                        │          │      │
+          1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌
+          1,675  ╳  │  │  │  │  n1: crashes, loses what was not synced
+          1,676     │  ╥  │  │  n3: pauses
+          1,820     ●  ║  │  │  n2: election timeout, term 2
+          1,821     │  ╨  │  │  n3: goes on
+        1,821.5  ╌╌ network heals ╌╌
+    1,822→1,825   ╳─┤  │  │  │  lost (n1 is down): vote? term 2 to n1
+  1,822→1,828.2     ├─▶┼─▶┼─▶│  vote? term 2
+1,826.6→1,832.2     │◀─┼──┼──┤  yes term 2
+          1,834     ●  │  │  │  n2: leader of term 2
+    1,870→1,873   ╳─┤  │  │  │  lost (n1 is down): append term 2 to n1
+  1,870→1,876.2     ├─▶┼─▶┼─▶│  append term 2
+1,874.6→1,880.2     │◀─┼──┼──┤  ok
+          1,890  ▲  │  │  │  │  n1: boots from its disk
+  1,920→1,926.2  ├─▶┼─▶┼─▶┼─▶│  append term 1
+1,923.8→1,930.2  │◀─┼──┼──┼──┤  no
+          1,935  ●  │  │  │  │  n1: still leader of term 1 ◀
 "#,
     );
 }
@@ -305,8 +297,8 @@ fn twenty_five_nodes_fit_on_a_terminal() {
              ms  │ n2│ n4│ n6│ n8│ n10 n12 n14 n16 n18 n20 n22 n24
               0  ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲ ▲  n1–n25: boots
             150  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: election timeout, term 1
-      150→156.8  ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 1 to the others
-    153.1→160.8  │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  yes term 1 from the others
+      150→156.8  ├▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶│  vote? term 1
+    153.1→160.8  │◀┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┤  yes term 1
             162  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: leader of term 1
   203.1→1,660.8  ⋮ append term 1 ×720 from n1; ok ×720
           1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
@@ -316,16 +308,18 @@ fn twenty_five_nodes_fit_on_a_terminal() {
           1,820    ● ║ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n2: election timeout, term 2
           1,821    │ ╨ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n3: goes on
         1,821.5  ╌╌ network heals ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
-    1,822→1,825   ╳┤ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 2 to n1: n1 is down
-  1,822→1,828.8    ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 2 to n3–n25
-1,825.3→1,832.8    │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  yes term 2 from n3–n25
+    1,822→1,825   ╳┤ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  lost (n1 is down): vote? term 2
+                   │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  to n1
+  1,822→1,828.8    ├▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶│  vote? term 2
+1,825.3→1,832.8    │◀┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┤  yes term 2
           1,834    ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n2: leader of term 2
-    1,870→1,873   ╳┤ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 2 to n1: n1 is down
-  1,870→1,876.8    ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 2 to n3–n25
-1,873.3→1,880.8    │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  ok from n3–n25
+    1,870→1,873   ╳┤ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  lost (n1 is down): append term 2
+                   │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  to n1
+  1,870→1,876.8    ├▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶│  append term 2
+1,873.3→1,880.8    │◀┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┤  ok
           1,890  ▲ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: boots from its disk
-  1,920→1,926.8  ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  append term 1 to the others
-1,923.1→1,930.8  │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  no from the others
+  1,920→1,926.8  ├▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶┼▶│  append term 1
+1,923.1→1,930.8  │◀┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┼─┤  no
           1,935  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: still leader of term 1 ◀
 ",
     );
@@ -336,7 +330,7 @@ fn nothing_is_summarised_where_everything_was_asked_for() {
     let (trace, _) = cluster(5);
     let drawn = diagram(&trace, &View::whole()).to_plain();
     assert!(!drawn.contains('…'), "{drawn}");
-    assert_eq!(drawn.matches("append term 1 to n2").count(), 31);
+    assert_eq!(drawn.lines().filter(|line| line.contains("├─▶") && line.ends_with("append term 1")).count(), 31);
 }
 
 #[test]
@@ -365,7 +359,7 @@ fn a_lost_message_is_not_summarised_before_all_that_arrived() {
         arrives(&mut trace, beat, N1, N3, &format!("append {beat}"), beat);
     }
     let drawn = diagram(&trace, &View { max_rows: 20, ..View::default() }).to_plain();
-    assert!(drawn.contains("├── append 20 ──╳ lost"), "{drawn}");
+    assert!(drawn.contains("├─╳│  │  lost: append 20 to n2"), "{drawn}");
     assert!(!drawn.contains("append 21 "), "{drawn}");
 }
 

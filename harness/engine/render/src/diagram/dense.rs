@@ -1,7 +1,7 @@
-//! Compacts the rows of a terminal diagram that has no room for separate rows for sending and receiving a message.
+//! Gives each message of a terminal diagram one row, and lets equal messages share one.
 //!
-//! A message is drawn once, where it ends: there it stands right above what its handler does. Its row has the time at
-//! which it was sent, too.
+//! A message is drawn where it arrives, right above what its handler does. Its row has the time at which it was sent,
+//! too. One that never arrives is drawn where it was sent.
 //!
 //! The term *silence* is defined in `diagram/mod.rs`.
 
@@ -10,73 +10,79 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim::{Life, MessageId};
 
 use super::rows::{Direction, MessagePart, Row, RowKind};
+use super::summary::loss_reason;
 use super::time_span::TimeSpan;
 
 /// A silence keeps its row if it lasts at least the diagram's total time divided by this.
 const LONG_SILENCE_DIVISOR: u64 = 4;
 
-/// These rows without short silences and most departures, and with equal messages in one row.
-pub(super) fn densify(rows: Vec<Row>) -> Vec<Row> {
+/// These rows without short silences, with one row for each message, and with equal messages in one row.
+pub(super) fn densify(mut rows: Vec<Row>) -> Vec<Row> {
     let total_us =
         rows.first().zip(rows.last()).map_or(0, |(first, last)| last.at_us.end.saturating_sub(first.at_us.start));
-    let single_row_messages = messages_without_departure_row(&rows);
-    let has_single_row = |row: &Row| row.messages.first().is_some_and(|message| single_row_messages.contains(message));
-    // A message that arrives twice has left once.
-    let mut departures = BTreeMap::new();
-    let ends = rows.into_iter().filter_map(|mut row| match row.kind {
-        RowKind::Silence { duration_us } if duration_us < total_us / LONG_SILENCE_DIVISOR => None,
-        RowKind::Message { part: MessagePart::Departure, .. } if has_single_row(&row) => {
-            departures.insert(row.messages[0], row.ids[0]);
-            None
-        }
-        _ => {
-            let departure = row.messages.first().and_then(|message| departures.remove(message));
-            row.events += usize::from(departure.is_some());
-            row.ids.extend(departure);
-            Some(row)
-        }
-    });
-    let mut rows = merge_equal_messages(ends, &single_row_messages);
-    for row in rows.iter_mut().filter(|row| has_single_row(row)) {
-        if let RowKind::Message { part, .. } = &mut row.kind {
-            *part = match std::mem::replace(part, MessagePart::Whole) {
-                MessagePart::Lost { why } => MessagePart::WholeLost { why },
-                _ => MessagePart::Whole,
-            };
-        }
-    }
-    rows
+    rows.retain(
+        |row| !matches!(row.kind, RowKind::Silence { duration_us } if duration_us < total_us / LONG_SILENCE_DIVISOR),
+    );
+    merge_equal_messages(join_ends(rows))
 }
 
-/// The messages whose departure needs no row of its own. A departure keeps its row if it is or explains the focus, or
-/// if the sender crashes before the message ends, because then the order of its sends and writes matters.
-fn messages_without_departure_row(rows: &[Row]) -> BTreeSet<MessageId> {
-    let mut in_flight = BTreeMap::<usize, BTreeSet<MessageId>>::new();
-    let mut single_row_messages = BTreeSet::new();
-    for row in rows {
-        match (&row.kind, row.messages.first()) {
-            (RowKind::Message { part: MessagePart::Departure, from, .. }, Some(message))
-                if !row.focus && !row.explains_focus =>
-            {
-                in_flight.entry(*from).or_default().insert(*message);
+/// Joins the departure of each message with its first arrival or loss.
+fn join_ends(rows: Vec<Row>) -> Vec<Row> {
+    let mut joined: Vec<Option<Row>> = Vec::with_capacity(rows.len());
+    // The index of the departure of each message that is in flight.
+    let mut departures: BTreeMap<MessageId, usize> = BTreeMap::new();
+    let mut orphans: BTreeSet<MessageId> = BTreeSet::new();
+    for mut row in rows {
+        if row.changes_lane_state {
+            let is_down = |departure: &Row| row.lane_states[departure.columns()[0]] == Life::Down;
+            let of_crashed_nodes = departures.iter().filter(|(_, index)| joined[**index].as_ref().is_some_and(is_down));
+            orphans.extend(of_crashed_nodes.map(|(message, _)| *message));
+        }
+        let mut place = joined.len();
+        match row.messages.first().copied() {
+            Some(message) if row.is_departure && !row.focus => drop(departures.insert(message, place)),
+            Some(message) if !row.is_departure => {
+                make_whole(&mut row);
+                let is_lost = loss_reason(&row).is_some();
+                if let Some(index) = departures.remove(&message) {
+                    let departure = joined[index].take().expect("a departure is joined only once");
+                    row.events += departure.events;
+                    row.ids.extend(departure.ids);
+                    row.explains_focus |= departure.explains_focus;
+                    if is_lost && !row.focus {
+                        place = index;
+                        row = Row { at_us: departure.at_us, lane_states: departure.lane_states, ..row };
+                    }
+                }
+                row.has_outlived_its_sender = !is_lost && orphans.contains(&message);
             }
-            (RowKind::Message { from, .. }, Some(message)) => {
-                single_row_messages.extend(in_flight.get_mut(from).and_then(|sent| sent.take(message)))
-            }
-            _ if row.changes_lane_state => in_flight.retain(|sender, _| row.lane_states[*sender] != Life::Down),
             _ => {}
         }
+        match joined.get_mut(place) {
+            Some(slot) => *slot = Some(row),
+            None => joined.push(Some(row)),
+        }
     }
-    single_row_messages
+    joined.into_iter().flatten().collect()
+}
+
+/// Lets the row for the end of a message stand for all of it.
+fn make_whole(row: &mut Row) {
+    if let RowKind::Message { part, .. } = &mut row.kind {
+        *part = match std::mem::replace(part, MessagePart::Whole) {
+            MessagePart::Lost { why } | MessagePart::WholeLost { why } => MessagePart::WholeLost { why },
+            _ => MessagePart::Whole,
+        };
+    }
 }
 
 /// Merges equal messages into one row, if they leave one lane at one instant and share their fate, or arrive at one lane
 /// one after another.
-fn merge_equal_messages(rows: impl Iterator<Item = Row>, single_row_messages: &BTreeSet<MessageId>) -> Vec<Row> {
+fn merge_equal_messages(rows: Vec<Row>) -> Vec<Row> {
     let mut merged: Vec<Row> = Vec::new();
     for row in rows {
         if let Some(last) = merged.last_mut()
-            && let Some(kind) = merged_kind(last, &row, single_row_messages)
+            && let Some(kind) = merged_kind(last, &row)
         {
             let times = [last.time_us, row.time_us].into_iter().flatten();
             last.time_us = times.reduce(TimeSpan::union);
@@ -94,28 +100,14 @@ fn merge_equal_messages(rows: impl Iterator<Item = Row>, single_row_messages: &B
 }
 
 /// The content of `row` with the message of `next` merged into it; `None` if they can't share a row.
-fn merged_kind(row: &Row, next: &Row, single_row_messages: &BTreeSet<MessageId>) -> Option<RowKind> {
-    if row.focus || next.focus || row.is_copy != next.is_copy || !matches!(next.kind, RowKind::Message { .. }) {
+fn merged_kind(row: &Row, next: &Row) -> Option<RowKind> {
+    let remarks = |row: &Row| (row.is_copy, row.has_outlived_its_sender);
+    if row.focus || next.focus || remarks(row) != remarks(next) || !matches!(next.kind, RowKind::Message { .. }) {
         return None;
     }
     let sent_us = |row: &Row| row.time_us.map(|time_us| time_us.start);
-    let shows_departure = |row: &Row| sent_us(row) == Some(row.at_us.start);
-    // A message whose departure has a row does not leave again.
-    let may_show_departure = [row, next].iter().all(|row| match row.kind {
-        RowKind::Message { part: MessagePart::Arrival | MessagePart::Lost { .. }, .. } => {
-            single_row_messages.contains(&row.messages[0])
-        }
-        _ => true,
-    });
     let merged = |(one, other): (Bundle, Bundle)| {
-        // Departures go with departures, and the ends of a broadcast with its other ends.
-        let together = match one.direction {
-            Direction::Arrive => true,
-            Direction::Leave => {
-                may_show_departure && sent_us(row) == sent_us(next) && shows_departure(row) == shows_departure(next)
-            }
-            Direction::Lost(_) => may_show_departure && sent_us(row) == sent_us(next),
-        };
+        let together = one.direction == Direction::Arrive || sent_us(row) == sent_us(next);
         let alike = (one.lane, one.label, &one.direction) == (other.lane, other.label, &other.direction);
         (together && alike && !one.others.contains(&other.others[0])).then(|| RowKind::Many {
             lane: one.lane,
@@ -141,15 +133,10 @@ impl<'a> Bundle<'a> {
     fn of(kind: &'a RowKind, at_the_sender: bool) -> Option<Self> {
         let (lane, others, label, direction) = match kind {
             RowKind::Many { lane, others, label, direction } => (lane, others.clone(), label, direction.clone()),
-            RowKind::Message { from, to, label, part: MessagePart::Arrival } if !at_the_sender => {
-                (to, vec![*from], label, Direction::Arrive)
-            }
-            RowKind::Message { from, to, label, part: MessagePart::Departure | MessagePart::Arrival } => {
-                (from, vec![*to], label, Direction::Leave)
-            }
-            RowKind::Message { from, to, label, part: MessagePart::WholeLost { why } | MessagePart::Lost { why } } => {
-                (from, vec![*to], label, Direction::Lost(why.clone()))
-            }
+            RowKind::Message { from, to, label, part } => match part.direction() {
+                Direction::Leave if !at_the_sender => (to, vec![*from], label, Direction::Arrive),
+                direction => (from, vec![*to], label, direction),
+            },
             _ => return None,
         };
         Some(Bundle { lane: *lane, others, label, direction })

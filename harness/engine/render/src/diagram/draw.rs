@@ -5,13 +5,16 @@
 use report::{Span, Style};
 use sim::{Life, Tone};
 
-use super::layout::{ARROW, Layout, NOTE_LINES, label_gap, text_width};
+use super::lane_names::roles;
+use super::layout::{Layout, NOTE_LINES, text_width};
 use super::rows::{Direction, MessagePart, Row, RowKind};
 use crate::canvas::{Canvas, truncate, wrap};
-use crate::explain::ms_of_us;
 
 /// A summary of more events than this may take a second line.
 const MANY_EVENTS: usize = 100;
+
+/// The length of the arrow of a message that does not arrive.
+const MAX_STUB_COLUMNS: usize = 3;
 
 /// The lines with the names of the lanes: one, or several over which the names alternate.
 pub(super) fn names(layout: &Layout) -> Vec<Vec<Span>> {
@@ -27,11 +30,25 @@ pub(super) fn names(layout: &Layout) -> Vec<Vec<Span>> {
             if is_last_of_its_line { layout.width.saturating_sub(line.x) } else { (line.gap + 1) * name_lines - 1 };
         lines[index % name_lines].write(line.x, &truncate(line.name, room.max(1)), Style::Strong);
     }
+    let roles = if layout.lanes.is_empty() { String::new() } else { roles(&layout.names) };
+    let x = layout.lanes.last().map_or(0, |last| layout.beside.max(last.x + text_width(last.name) + 2));
+    for (index, words) in wrap(&roles, layout.width.saturating_sub(x), NOTE_LINES).iter().enumerate() {
+        if index > 0 {
+            let mut line = Canvas::new(layout.width);
+            layout.lanes.iter().for_each(|lane| line.put(lane.x, '│', Style::Dim));
+            lines.push(line);
+        }
+        lines.last_mut().expect("names have a line").write(x, words, Style::Strong);
+    }
     lines.into_iter().map(Canvas::finish).collect()
 }
 
 /// The lines of one row.
 pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
+    [row].into_iter().chain(&row.turn).flat_map(|row| single_row(layout, row)).collect()
+}
+
+fn single_row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
     let mut lines = vec![lifelines(layout, row)];
     write_time(&mut lines[0], layout, &row.time(layout.fractions));
     match &row.kind {
@@ -49,16 +66,14 @@ pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
         RowKind::Mark { lanes, mark, .. } => {
             lanes.iter().for_each(|lane| lines[0].put(layout.lanes[*lane].x, mark.as_char(), style(row)));
         }
-        RowKind::Message { from, to, part, .. } => draw_arrow(&mut lines[0], layout, row, (*from, *to), part),
-        RowKind::Many { lane, others, direction, .. } => draw_fan(&mut lines[0], layout, row, *lane, others, direction),
-    }
-    match layout.beside {
-        Some(x) => {
-            let room = layout.width.saturating_sub(x);
-            write_wrapped(&mut lines, layout, (x, room), &layout.side_text(row), row);
+        RowKind::Message { from, to, part, .. } => {
+            draw_messages(&mut lines[0], layout, row, (*from, &[*to]), &part.direction())
         }
-        None => write_between_lanes(&mut lines, layout, row),
+        RowKind::Many { lane, others, direction, .. } => {
+            draw_messages(&mut lines[0], layout, row, (*lane, others), direction)
+        }
     }
+    write_beside(&mut lines, layout, row);
     lines.into_iter().map(Canvas::finish).collect()
 }
 
@@ -134,174 +149,65 @@ fn draw_world_event(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
     }
 }
 
-/// A message without its words: all of it, or the end that the row shows.
-fn draw_arrow(canvas: &mut Canvas, layout: &Layout, row: &Row, (from, to): (usize, usize), part: &MessagePart) {
-    let style = style(row);
-    let rightwards = to > from;
-    let gap = layout.lanes[label_gap(from, to, part)].gap;
-    let start = layout.lanes[from].x;
-    let end = layout.lanes[to].x;
-    let leaves = if rightwards { '├' } else { '┤' };
-    match part {
-        MessagePart::Whole => {
-            for x in start.min(end) + 1..start.max(end) {
-                let crossed = layout.lanes.iter().position(|line| line.x == x).map(|lane| row.lane_states[lane]);
-                let c = match crossed {
-                    Some(Life::Up) => '┼',
-                    Some(Life::Paused) => '╫',
-                    Some(Life::Down) | None => '─',
-                };
-                canvas.put(x, c, style);
-            }
-            canvas.put(start, leaves, style);
-            write_outwards(canvas, end, !rightwards, &[arrowhead(rightwards)], style);
-        }
-        MessagePart::Departure => {
-            canvas.put(start, leaves, style);
-            write_outwards(canvas, start, rightwards, &[last_chars("──╌", gap)], style);
-        }
-        MessagePart::Arrival => {
-            write_outwards(
-                canvas,
-                end,
-                !rightwards,
-                &[arrowhead(rightwards), last_chars("─╌", gap.saturating_sub(1))],
-                style,
-            );
-        }
-        MessagePart::WholeLost { .. } => {
-            canvas.put(start, leaves, style);
-            write_outwards(canvas, start, rightwards, &[last_chars("──╳", gap)], style);
-        }
-        MessagePart::Lost { .. } => write_outwards(canvas, start, rightwards, &[last_chars("╌─╳", gap)], style),
-    }
-}
-
-/// Messages that leave a lane for several others, or arrive from there.
-fn draw_fan(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[usize], direction: &Direction) {
-    let arrive = *direction == Direction::Arrive;
-    let ray = if *direction == Direction::Leave { "──╌" } else { "──╳" };
-    let left = others.iter().any(|other| *other < lane);
-    let right = others.iter().any(|other| *other > lane);
+/// Messages between a lane and others, without their words.
+fn draw_messages(
+    canvas: &mut Canvas,
+    layout: &Layout,
+    row: &Row,
+    (lane, others): (usize, &[usize]),
+    direction: &Direction,
+) {
     let x = layout.lanes[lane].x;
-    if !arrive {
-        canvas.put(
-            x,
-            if left && right {
-                '┼'
-            } else if left {
-                '┤'
-            } else {
-                '├'
-            },
-            style(row),
-        );
-    }
-    for rightwards in [false, true].into_iter().filter(|rightwards| if *rightwards { right } else { left }) {
-        let gap = layout.lanes[if rightwards { lane } else { lane - 1 }].gap;
-        if arrive {
-            write_outwards(
-                canvas,
-                x,
-                rightwards,
-                &[arrowhead(!rightwards), last_chars("─╌", gap.saturating_sub(1))],
-                style(row),
-            );
-        } else {
-            write_outwards(canvas, x, rightwards, &[last_chars(ray, gap)], style(row));
-        }
-    }
-}
-
-/// The last `room` characters of a piece of line.
-fn last_chars(line: &str, room: usize) -> &str {
-    let skipped = text_width(line).saturating_sub(room);
-    line.char_indices().nth(skipped).map_or("", |(at, _)| &line[at..])
-}
-
-/// The words of a row, written between the lifelines.
-fn write_between_lanes(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
-    match &row.kind {
-        RowKind::Silence { duration_us } => {
-            let words = format!("{} ms", ms_of_us(*duration_us));
-            let line = &layout.lanes[0];
-            lines[0].write(line.x + 3, &truncate(&words, line.gap.saturating_sub(3)), style(row));
-        }
-        RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => {}
-        RowKind::Many { lane, .. } => {
-            let line = &layout.lanes[*lane];
-            let words = layout.fan_label(&row.kind);
-            write_wrapped(lines, layout, (line.x + 5, line.gap.saturating_sub(5)), &words, row);
-        }
-        RowKind::Mark { lanes, text, .. } => {
-            // Where something happens to several lanes, it is written once, after the last of them.
-            let line = &layout.lanes[*lanes.last().expect("a mark is on a lane")];
-            write_wrapped(lines, layout, (line.x + 2, line.gap.saturating_sub(2)), text, row);
-        }
-        RowKind::Message { from, to, part, .. } => {
-            let rightwards = to > from;
-            let label = layout.label_between(&row.kind);
-            let gap = layout.lanes[label_gap(*from, *to, part)].gap;
-            let (at, outward) = match part {
-                MessagePart::Arrival => (*to, !rightwards),
-                _ => (*from, rightwards),
-            };
-            let pieces = label_pieces(&label, part, rightwards, gap);
-            write_outwards(&mut lines[0], layout.lanes[at].x, outward, &pieces, style(row));
-            if row.focus {
-                let last = layout.lanes.last().expect("a message has lanes");
-                lines[0].write(last.x + 2, "◀", Style::Bad);
-            }
-        }
-    }
-}
-
-/// A message's words and what connects them to the lifeline they belong to, from there outwards, in `room` columns.
-fn label_pieces<'a>(label: &'a str, part: &'a MessagePart, rightwards: bool, room: usize) -> Vec<&'a str> {
-    let why = match part {
-        MessagePart::WholeLost { why } | MessagePart::Lost { why } => why.as_str(),
-        MessagePart::Whole | MessagePart::Departure | MessagePart::Arrival => "",
+    let others = others.iter().map(|other| layout.lanes[*other].x);
+    let crossing = |x: usize| match layout.lanes.iter().position(|line| line.x == x).map(|lane| row.lane_states[lane]) {
+        Some(Life::Up) => '┼',
+        Some(Life::Paused) => '╫',
+        Some(Life::Down) | None => '─',
     };
-    let lost = if why.is_empty() { 0 } else { text_width(why) + 2 };
-    let has_room_for_padding = text_width(label) + lost + ARROW <= room;
-    let (stem, dots, cross) =
-        if has_room_for_padding { ("──", "╌╌", "──╳") } else { ("─", "╌", "╳") };
-    match part {
-        MessagePart::Whole => vec![stem, " ", label, " "],
-        MessagePart::Departure => vec![stem, " ", label, " ", dots],
-        MessagePart::Arrival if has_room_for_padding => vec![arrowhead(rightwards), stem, " ", label, " ", dots],
-        MessagePart::Arrival => vec![arrowhead(rightwards), " ", label, " ", dots],
-        MessagePart::WholeLost { .. } => vec![stem, " ", label, " ", cross, " ", why, " "],
-        MessagePart::Lost { .. } => vec![dots, " ", label, " ", cross, " ", why, " "],
-    }
-}
-
-fn arrowhead(rightwards: bool) -> &'static str {
-    if rightwards { "▶" } else { "◀" }
-}
-
-/// Writes pieces one after another away from the lifeline at `x`. Words keep their direction, lines turn with it.
-fn write_outwards(canvas: &mut Canvas, x: usize, rightwards: bool, pieces: &[&str], style: Style) {
-    let mut distance = 1;
-    for piece in pieces {
-        let length = text_width(piece);
-        let is_line = piece.chars().all(|c| "─╌╳▶◀".contains(c));
-        for (index, c) in piece.chars().enumerate() {
-            let offset = if rightwards || is_line { index } else { length - 1 - index };
-            let target = if rightwards { x.checked_add(distance + offset) } else { x.checked_sub(distance + offset) };
-            if let Some(target) = target {
-                canvas.put(target, c, style);
-            }
+    let tip = match direction {
+        Direction::Leave => return arrows(canvas, &Vec::from_iter(others.map(|to| (x, to))), crossing, style(row)),
+        Direction::Arrive => {
+            return arrows(canvas, &Vec::from_iter(others.map(|from| (from, x))), crossing, style(row));
         }
-        distance += length;
+        Direction::InFlight => '╌',
+        Direction::Lost(_) => '╳',
+    };
+    // A message that does not arrive ends before the next lane.
+    let length = layout.lanes[lane].gap.min(MAX_STUB_COLUMNS);
+    let ends = Vec::from_iter(others.map(|to| if to > x { x + length } else { x - length }));
+    for end in &ends {
+        (x.min(*end)..x.max(*end)).for_each(|between| canvas.put(between, '─', style(row)));
+        canvas.put(*end, tip, style(row));
+    }
+    canvas.put(x, joint(ends.iter().any(|end| *end < x), ends.iter().any(|end| *end > x)), style(row));
+}
+
+/// Whole arrows, each from one column to another. `crossing` gives the character for a column between their ends.
+pub(super) fn arrows(canvas: &mut Canvas, ends: &[(usize, usize)], crossing: impl Fn(usize) -> char, style: Style) {
+    for x in ends.iter().flat_map(|(from, to)| from.min(to) + 1..*from.max(to)) {
+        canvas.put(x, crossing(x), style);
+    }
+    let reaches = |x: usize| ends.iter().any(|(start, end)| (*start.min(end)..=*start.max(end)).contains(&x));
+    for (from, to) in ends {
+        canvas.put(*from, joint(reaches(from - 1), reaches(from + 1)), style);
+        canvas.put(if to > from { to - 1 } else { to + 1 }, if to > from { '▶' } else { '◀' }, style);
     }
 }
 
-/// Writes the words of a row from column `x` on, in `room` columns, below one another where they don't fit in one line;
-/// the focus gets its mark after them.
-fn write_wrapped(lines: &mut Vec<Canvas>, layout: &Layout, (x, room): (usize, usize), words: &str, row: &Row) {
+/// Where arrows leave a lifeline.
+fn joint(leftwards: bool, rightwards: bool) -> char {
+    match (leftwards, rightwards) {
+        (true, true) => '┼',
+        (true, false) => '┤',
+        (false, _) => '├',
+    }
+}
+
+/// Writes the words of a row beside the lanes, in several lines if need be. The focus gets its mark after them.
+fn write_beside(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
     let mark = if row.focus { " ◀" } else { "" };
-    let mut words = wrap(words, room.saturating_sub(text_width(mark)), NOTE_LINES);
+    let room = layout.width.saturating_sub(layout.beside + text_width(mark));
+    let mut words = wrap(&layout.side_text(row), room, NOTE_LINES + usize::from(row.focus));
     match words.last_mut() {
         Some(last) => last.push_str(mark),
         None => words.push(mark.trim().to_owned()),
@@ -310,7 +216,7 @@ fn write_wrapped(lines: &mut Vec<Canvas>, layout: &Layout, (x, room): (usize, us
         if index == lines.len() {
             lines.push(lifelines(layout, row));
         }
-        lines[index].write(x, words, style(row));
+        lines[index].write(layout.beside, words, style(row));
     }
 }
 

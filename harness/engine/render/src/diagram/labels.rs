@@ -6,7 +6,9 @@ use report::debug_text::DebugStruct;
 
 use super::layout::text_width;
 use super::rows::{Row, RowKind, Symbol};
+use super::summary::message_kind;
 use super::values::without_inner_names;
+use crate::explain::thousands;
 
 /// A field of at most this many characters, with its name, is short.
 const MAX_SHORT_FIELD_CHARS: usize = 20;
@@ -68,8 +70,29 @@ fn shortened(current: &DebugStruct, previous: &DebugStruct, line_chars: usize) -
     text(&kept)
 }
 
-/// Says in its label that a message is a second copy, which the network has made.
-pub(super) fn mark_copies(rows: &mut [Row]) {
-    let copies = rows.iter_mut().filter(|row| row.is_copy).filter_map(|row| label(&mut row.kind));
-    copies.for_each(|label| label.insert_str(0, "copy of "));
+/// A long message that was drawn before, between the same lanes, only says so.
+pub(super) fn refer_to_equal_messages(rows: &mut [Row], max_chars: usize) {
+    let mut first_sent_us: BTreeMap<(Vec<usize>, String), u64> = BTreeMap::new();
+    for row in rows.iter_mut().filter(|row| !row.is_summary) {
+        let lanes = row.columns();
+        let (is_marked, is_copy, Some(time_us)) = (row.focus, row.is_copy, row.time_us) else { continue };
+        let Some(label) = label(&mut row.kind).filter(|label| text_width(label) > max_chars) else { continue };
+        let earlier_us = *first_sent_us.entry((lanes, label.clone())).or_insert(time_us.start);
+        // The time is cut to a whole millisecond, as the time column may have it.
+        if earlier_us / 1_000 != time_us.start / 1_000 && !is_marked && !is_copy && DebugStruct::parse(label).is_some()
+        {
+            *label = format!("the same {} as at {} ms", message_kind(label), thousands(earlier_us / 1_000));
+        }
+    }
+}
+
+/// Says in its label that a message is a second copy, which the network has made, or that its sender has crashed.
+pub(super) fn add_remarks(rows: &mut [Row]) {
+    for row in rows {
+        let before = if row.is_copy { "copy of " } else { "" };
+        let after = if row.has_outlived_its_sender { ", sent before the crash" } else { "" };
+        if let Some(label) = label(&mut row.kind) {
+            *label = format!("{before}{label}{after}");
+        }
+    }
 }

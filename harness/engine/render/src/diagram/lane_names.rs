@@ -5,6 +5,17 @@ pub(super) fn short_name(name: &str) -> &str {
     name.split(' ').next().filter(|word| is_node_name(word)).unwrap_or(name)
 }
 
+/// The roles of the nodes among these lanes, such as `(n1: server; n2, n3: client)`. It is empty if none has one.
+pub(super) fn roles(names: &[&str]) -> String {
+    let role = |name: &&str| name[short_name(name).len()..].trim_matches([' ', '(', ')']).to_owned();
+    let groups = names.chunk_by(|one, next| role(one) == role(next)).filter(|group| !role(&group[0]).is_empty());
+    let describe = |group: &[&str]| {
+        format!("{}: {}", Vec::from_iter(group.iter().map(|name| short_name(name))).join(", "), role(&group[0]))
+    };
+    let all = Vec::from_iter(groups.map(describe));
+    if all.is_empty() { String::new() } else { format!("({})", all.join("; ")) }
+}
+
 /// Whether a word is `n` followed by a number, such as `n1`.
 pub(super) fn is_node_name(word: &str) -> bool {
     node_number(word).is_some()

@@ -4,30 +4,28 @@
 //! stands for it.
 //!
 //! ```text
-//!      ms  client                 server
-//!     0→5  ├── charge #1 ────────▶│
-//!       5  │                      ● charged 10
-//!       5  │     lost ╳── ok #1 ──┤
-//!       ⋮  ⋮  95 ms               ⋮
-//!     100  ● timed out            │
-//! 100→105  ├── charge #1 ────────▶│
-//!     105  │                      ● charged twice ◀
+//!      ms  client server
+//!     0→5  ├─────▶│  charge #1
+//!       5  │      ●  charged 10
+//!       5  │   ╳──┤  lost: ok #1
+//!     100  ●      │  timed out
+//! 100→105  ├─────▶│  charge #1
+//!     105  │      ●  charged twice ◀
 //! ```
 //!
-//! A message takes one row when nothing that is shown happens while it is in flight, and two otherwise, a departure and
-//! an arrival: that is how overtaking becomes visible without slanted lines, which no terminal draws well. The arrival
-//! carries both times (`0→5`), so two messages that say the same can be told apart.
+//! A message takes one row: where it arrives, or where it is sent if it never does. The row has both times (`0→5`), so
+//! overtaking is visible without slanted lines, which no terminal draws well.
 //!
 //! Where a process is down there is no lifeline, and where it is paused the line is double:
 //!
 //! ```text
-//!      ms  n1                 n2
-//!     150  ├── vote ─────────▶│
-//!     160  │                  ╳ crashes
-//!     170  ├── vote ──╳ n2 is down
-//!     200  ╌╌ network partition: n1 │ n2 ╌╌╌
-//!     240  ╥ pauses
-//!     300  ║                  ▲ boots from its disk
+//!  ms  n1 n2
+//! 150  ├─▶│  vote
+//! 160  │  ╳  n2: crashes
+//! 170  ├─╳   lost (n2 is down): vote
+//! 200  ╌╌ network partition: n1 │ n2 ╌╌
+//! 240  ╥     n1: pauses
+//! 300  ║  ▲  n2: boots from its disk
 //! ```
 //!
 //! A run of few rows is shown whole. A longer one is drawn in several heights (`sizes.rs`), in these steps:
@@ -37,7 +35,7 @@
 //! 2. `selection.rs` keeps the events that led to the [focus](View::focus). If that is a missed deadline, `repeats`
 //!    replaces each series of retries or heartbeats with one row. `log_upkeep.rs`
 //!    names the messages of the course's own log that a story leaves out.
-//! 3. `rows.rs` turns events into rows. If they don't fit, `dense.rs` draws most messages in one row.
+//! 3. `rows.rs` turns events into rows. `dense.rs` gives each message one of them.
 //! 4. `scores.rs` scores the rows, with the help of `causes.rs`, `novelty.rs` and `idle.rs`. `fold.rs` keeps the best,
 //!    and `summary.rs` summarises the others. `claims.rs` has what such rows say, for comparison with the trace.
 //! 5. `page.rs` has long labels shortened (`labels.rs`, `values.rs`), columns assigned (`layout.rs`), and the rows
@@ -47,7 +45,7 @@
 //!
 //! `steps` draws a run in which every step is needed, with the changes of each.
 //!
-//! `ending` has what follows the diagram of a missed deadline. Both compare states with `changes.rs`.
+//! `ending` has the loops before a missed deadline, and the states of the nodes. Both compare states with `changes.rs`.
 //!
 //! Every character counts as one column wide. Labels and notes are written by the worlds of this course, in characters
 //! for which that holds; an East Asian or an emoji character would shift the rest of its row.
@@ -92,6 +90,7 @@ mod tests;
 mod time_span;
 #[cfg(test)]
 mod truth_tests;
+mod turns;
 mod values;
 mod view;
 mod writes;
@@ -107,7 +106,7 @@ use self::repeats::Repeats;
 use self::selection::{MergedFaults, Selection};
 
 pub use claims::Claim;
-pub use ending::{loops, node_states};
+pub use ending::{loops, node_state, node_states};
 pub use page::Drawing;
 pub use sizes::{MAX_WHOLE_EVENTS, WHOLE_ROWS, drawings};
 pub use steps::{StepDiagram, Steps, step_count, step_diagram};
@@ -181,7 +180,7 @@ fn unfolded(trace: &Trace, faults: &MergedFaults, width: usize, marked: Option<E
     let shown = Selection::of(drawn, None, &[]).with_faults(faults, moved);
     let mut rows = rows::rows(&shown, &view, &Repeats::default());
     rows.iter_mut().for_each(|row| row.focus = marked.is_some_and(|event| row.ids.contains(&event)));
-    Page::of(drawn, &shown, &view, &rows, usize::MAX).size(drawn.events.len(), usize::MAX).text
+    Page::of(&shown, &view, &dense::densify(rows), usize::MAX).size(drawn.events.len(), usize::MAX).text
 }
 
 /// How many rows the whole trace has up to this event, as the replay draws it.

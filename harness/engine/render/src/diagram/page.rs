@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use report::{Style, Text};
-use sim::{EventId, Lane, Trace};
+use sim::{EventId, Lane};
 
 use super::claims::Claim;
 use super::layout::{self, Layout, NOTE_LINES};
@@ -15,9 +15,6 @@ use super::view::View;
 use super::{draw, fold, labels};
 use crate::canvas::wrap;
 use crate::explain::{plural, thousands};
-
-/// A diagram with more lanes than this that can't show everything leaves out the lanes in which nothing is shown.
-const MANY_LANES: usize = 7;
 
 /// One size of a diagram, and what it shows.
 #[derive(Default)]
@@ -55,24 +52,26 @@ type Line = Vec<report::Span>;
 impl Page {
     /// Lays out and draws at most `budget` of these rows. Unless that is `usize::MAX`, long labels lose fields
     /// that have not changed.
-    pub fn of(trace: &Trace, shown: &Selection, view: &View, rows: &[Row], budget: usize) -> Self {
+    pub fn of(shown: &Selection, view: &View, rows: &[Row], budget: usize) -> Self {
         let width = view.width.max(20);
         // A row takes a line or more, so rows that can't fit anyway needn't be laid out, nor take columns from others.
         let kept_rows = kept_rows(rows, &vec![1; rows.len()], budget);
         let mut rows: Vec<Row> = kept_rows.into_iter().map(|row| rows[row].clone()).collect();
         rows::move_repeats_to_their_ends(&mut rows);
         let mut shown = Cow::Borrowed(shown);
-        if shown.lanes.len() > MANY_LANES && !omission_notice(trace.events.len(), shown.left_out, &rows).is_empty() {
+        if view.focus.is_some() {
             leave_idle_lanes_out(shown.to_mut(), &mut rows);
         }
         let room = layout::max_label_width(width, shown.lanes.len());
         if view.max_rows < usize::MAX {
-            labels::drop_inner_field_names(&mut rows, room);
+            labels::drop_inner_field_names(&mut rows, 2 * room);
         }
         if budget < usize::MAX {
             labels::keep_changed_fields(&mut rows, room);
+        } else if view.max_rows < usize::MAX {
+            labels::refer_to_equal_messages(&mut rows, room);
         }
-        labels::mark_copies(&mut rows);
+        labels::add_remarks(&mut rows);
         let layout = Layout::of(&shown, &rows, width);
         let blocks = rows.iter().map(|row| draw::row(&layout, row)).collect();
         Page { lanes: shown.drawn_lanes(), names: draw::names(&layout), blocks, rows, width, left_out: shown.left_out }

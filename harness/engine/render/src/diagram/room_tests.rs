@@ -48,7 +48,7 @@ fn a_crash_and_the_request_that_the_focus_names_outlast_the_chatter_after_them()
     let focus = trace.note(400 * MS, Lane(1), Tone::Bad, "gives up call 72");
     let drawn = drawn(&trace, focus, 10);
     assert!(drawn.contains("Call(72)") && !drawn.contains("Call(73)"), "{drawn}");
-    assert!(drawn.contains("╳ crashes") && drawn.contains("▲ restarts"), "{drawn}");
+    assert!(drawn.contains("n1: crashes") && drawn.contains("n1: restarts"), "{drawn}");
 }
 
 #[test]
@@ -73,17 +73,16 @@ fn a_long_message_shows_the_fields_that_have_changed_since_the_one_above() {
     let mut trace = Trace::new(["n1", "n2"]);
     let arrivals = [1, 2, 3].map(|round| deliver(&mut trace, round * 2, (0, 1), &label(round)));
     let drawn = drawn(&trace, arrivals[2], 5);
-    assert!(drawn.contains("Accept { round: 2, floor: 0, .. }") && drawn.matches("Entry(").count() == 2, "{drawn}");
+    assert!(drawn.contains("Accept { round: 2, floor: 0, .. }") && drawn.matches("Entry {").count() == 2, "{drawn}");
 }
 
 #[test]
-fn what_a_node_holds_is_what_has_changed_since_its_first_boot() {
+fn a_state_sets_apart_the_fields_that_have_never_changed() {
     let trace = sim::inspect::during(voting);
     let at_the_end = node_states(&trace, EventId(trace.len() - 1), 76).to_plain();
     assert_eq!(
         at_the_end,
-        "n1: vote: Some(1)\n  no timer runs; last changed at 39 ms (restarts): vote: Some(2) → Some(1)\n\
- n2: the same as at its first boot\n  no timer runs"
+        "state of n2: no timer is set; never changed — vote: None\nstate of n1: vote: Some(1); no timer is set"
     );
     assert!(node_states(&voting(), EventId(0), 76).is_empty());
 }
@@ -97,5 +96,8 @@ fn a_broadcast_that_arrives_after_its_sender_has_crashed_is_not_sent_again() {
     trace.note(3 * MS, Lane(1), Tone::Plain, "goes on");
     let drawn = diagram(&trace, &View { max_rows: 5, ..View::default() }).to_plain();
     let (before, after) = drawn.split_once("crashes").unwrap();
-    assert!(before.contains("Last to n2, n3") && !after.contains('├') && after.matches('▶').count() == 2, "{drawn}");
+    assert!(
+        !before.contains("Last") && after.contains("Last, sent before the crash") && after.matches('▶').count() == 2,
+        "{drawn}"
+    );
 }

@@ -1,5 +1,5 @@
-//! Turns events into the rows of a terminal diagram. A message gets one row, or two if something else happens while it
-//! is in flight. A silence gets a row too.
+//! Turns events into the rows of a terminal diagram. Here a message has a row for each of its ends, and `dense.rs`
+//! joins them. A silence gets a row too.
 //!
 //! [`Life`] says whether a node is up, down or paused.
 //!
@@ -12,6 +12,7 @@ use super::claims::Claim;
 use super::repeats::{Repeat, Repeats};
 use super::selection::{Selection, Sent, message_of};
 use super::time_span::TimeSpan;
+use super::turns::TurnStep;
 use super::view::View;
 use crate::canvas::is_printable_ascii;
 use crate::explain::{ms_of_us, thousands};
@@ -64,8 +65,11 @@ impl Symbol {
 /// Whether the messages of a [`RowKind::Many`] leave its lane, arrive at it, or are lost.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) enum Direction {
+    /// They leave, and arrive at the other lanes.
     Leave,
     Arrive,
+    /// They leave, and have not arrived when the diagram ends.
+    InFlight,
     /// They leave, and are lost for this reason.
     Lost(String),
 }
@@ -83,6 +87,17 @@ pub(super) enum MessagePart {
     WholeLost { why: String },
     /// Found lost, some time after it was sent.
     Lost { why: String },
+}
+
+impl MessagePart {
+    /// What has become of the message, as its sender sees it.
+    pub fn direction(&self) -> Direction {
+        match self {
+            MessagePart::Whole | MessagePart::Arrival => Direction::Leave,
+            MessagePart::Departure => Direction::InFlight,
+            MessagePart::WholeLost { why } | MessagePart::Lost { why } => Direction::Lost(why.clone()),
+        }
+    }
 }
 
 /// One row of the diagram; it may take several lines.
@@ -109,6 +124,12 @@ pub(super) struct Row {
     pub changes_lane_state: bool,
     /// Whether the row shows a single timer that fires.
     pub is_timer: bool,
+    /// Whether the row shows only the sending of a message.
+    pub is_departure: bool,
+    /// Whether the sender of its message has crashed while that was in flight.
+    pub has_outlived_its_sender: bool,
+    /// The steps of one turn, if the row stands for a loop.
+    pub turn: Vec<Row>,
     /// Whether the row shows a second copy of a message.
     pub is_copy: bool,
     /// Whether nothing comes of its events (`idle.rs`).
@@ -135,6 +156,9 @@ impl Row {
             messages: Vec::new(),
             changes_lane_state: false,
             is_timer: false,
+            is_departure: false,
+            has_outlived_its_sender: false,
+            turn: Vec::new(),
             is_copy: false,
             is_idle: false,
             is_summary: false,
@@ -164,9 +188,8 @@ impl Row {
             RowKind::Mark { lanes, .. } => lanes.clone(),
             RowKind::Message { from, to, .. } => vec![*from, *to],
             RowKind::Many { lane, others, .. } => others.iter().chain([lane]).copied().collect(),
-            RowKind::Silence { .. } | RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => {
-                Vec::new()
-            }
+            RowKind::Repeat { .. } => self.turn.iter().flat_map(Row::columns).collect(),
+            RowKind::Silence { .. } | RowKind::World { .. } | RowKind::Folded { .. } => Vec::new(),
         }
     }
 
@@ -180,6 +203,7 @@ impl Row {
             RowKind::Many { lane, others, .. } => others.iter_mut().chain([lane]).for_each(new),
             RowKind::Silence { .. } | RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => {}
         }
+        self.turn.iter_mut().for_each(|step| step.keep_columns(kept_columns));
         self.lane_states = kept_columns.iter().map(|index| self.lane_states[*index]).collect();
     }
 }
@@ -209,23 +233,39 @@ pub(super) fn rows(shown: &Selection, view: &View, repeats: &Repeats) -> Vec<Row
         rows.push(Row { focus, explains_focus, ids, ..row });
     }
     end_at_the_focus(&mut rows);
-    insert_repeats_above_focus(&mut rows, &repeats.reported);
+    insert_repeats_above_focus(shown, &mut rows, &repeats.reported);
     rows
 }
 
 /// Inserts a row for each series of repeated events, and removes the silences that taking those events out has left.
-fn insert_repeats_above_focus(rows: &mut Vec<Row>, repeats: &[Repeat]) {
+fn insert_repeats_above_focus(shown: &Selection, rows: &mut Vec<Row>, repeats: &[Repeat]) {
     let Some(focus) = rows.iter().position(|row| row.focus).filter(|_| !repeats.is_empty()) else { return };
     let lane_states = rows[focus].lane_states.clone();
-    let row = |Repeat { at_us, text, events, claims }: &Repeat| {
+    let row = |Repeat { at_us, text, events, claims, turn }: &Repeat| {
         let row = Row::new(*at_us, RowKind::Repeat { text: without_control_chars(text) }, *at_us, &lane_states);
-        Row { events: *events, is_summary: true, claims: claims.clone(), ..row }
+        let turn = Vec::from_iter(turn.iter().map(|step| turn_row(shown, step, &lane_states)));
+        Row { events: *events, is_summary: true, is_pinned: !turn.is_empty(), claims: claims.clone(), turn, ..row }
     };
     let is_silent = rows[..focus].last().is_some_and(|row| matches!(row.kind, RowKind::Silence { .. }));
     rows.splice(focus - usize::from(is_silent)..focus, repeats.iter().map(row));
     // The gaps between the other rows are not silent either.
     let from_us = repeats.iter().map(|repeat| repeat.at_us.start).min().unwrap_or_default();
     rows.retain(|row| !matches!(row.kind, RowKind::Silence { .. }) || row.at_us.end <= from_us);
+}
+
+/// The row of a step of a loop.
+fn turn_row(shown: &Selection, step: &TurnStep, lane_states: &[Life]) -> Row {
+    let columns = |lanes: &[sim::Lane]| Vec::from_iter(lanes.iter().map(|lane| shown.column(*lane)));
+    let label = without_control_chars(&step.text);
+    let kind = match (&columns(&step.senders)[..], &columns(&step.nodes)[..]) {
+        ([], lanes) => RowKind::Mark { lanes: lanes.to_vec(), mark: Symbol::Note, text: label, tone: Tone::Plain },
+        ([from], [to]) => message(*from, *to, &label, MessagePart::Whole),
+        ([lane], others) => RowKind::Many { lane: *lane, others: others.to_vec(), label, direction: Direction::Leave },
+        (others, lanes) => {
+            RowKind::Many { lane: lanes[0], others: others.to_vec(), label, direction: Direction::Arrive }
+        }
+    };
+    Row::new(step.at_us, kind, step.at_us, lane_states)
 }
 
 /// Moves the row of each series of repeated events up to the time at which the series ends.
@@ -284,6 +324,7 @@ fn row(shown: &Selection, events: &[(EventId, &Event)], lane_states: &mut LaneSt
     Row {
         messages,
         is_timer,
+        is_departure: matches!(event.kind, Kind::Send { .. }),
         is_copy: shown.copies.contains(&id),
         ..Row::new(TimeSpan { start: from_us, end: event.at_us }, kind, at_us, lane_states.after(id))
     }
@@ -417,14 +458,20 @@ fn message(from: usize, to: usize, label: &str, part: MessagePart) -> RowKind {
         return RowKind::Message { from, to, label, part };
     }
     let (text, tone) = match part {
-        MessagePart::WholeLost { why } | MessagePart::Lost { why } => (format!("{label} ╳ {why}"), Tone::Fault),
+        MessagePart::WholeLost { why } | MessagePart::Lost { why } => (as_lost(&label, &why), Tone::Fault),
         MessagePart::Whole | MessagePart::Departure | MessagePart::Arrival => (label, Tone::Plain),
     };
     RowKind::Mark { lanes: vec![from], mark: Symbol::MessageToItself, text, tone }
 }
 
+/// The words for a message that is lost for this reason.
+pub(super) fn as_lost(label: &str, why: &str) -> String {
+    if why.starts_with("lost") { format!("{why}: {label}") } else { format!("lost ({why}): {label}") }
+}
+
 /// The text without characters that would break a line.
 fn without_control_chars(text: &str) -> String {
+    let text = &*super::values::with_short_escapes(text);
     if is_printable_ascii(text) {
         return text.trim_ascii().to_owned();
     }

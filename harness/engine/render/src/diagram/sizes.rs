@@ -14,6 +14,7 @@ use std::collections::BTreeSet;
 use sim::{EventId, Trace};
 
 use super::causes::{Causes, StateChanges};
+use super::ending;
 use super::excerpt::Excerpt;
 use super::fold::{self, RowFolder};
 use super::novelty::Novelty;
@@ -21,6 +22,7 @@ use super::page::{Drawing, Page};
 use super::repeats::Repeats;
 use super::rows::{self, Row};
 use super::selection::{self, MergedFaults, Selection};
+use super::turns::Loop;
 use super::view::{Focus, Needs, Outline, View};
 use super::{dense, idle, log_upkeep, writes};
 
@@ -83,11 +85,16 @@ fn sizes_of(trace: &Trace, outline: &Outline, excerpt: Option<&Excerpt>) -> Vec<
         rows <= WHOLE_ROWS
             || super::rows_with_faults_up_to(trace, faults, last_event(trace, &outline.view)) <= WHOLE_ROWS
     };
+    let loops = match outline.view.focus.filter(|_| outline.focus == Focus::Missing) {
+        Some(focus) => ending::find_loops(trace, focus).into_iter().map(|found| found.with_events(moved)).collect(),
+        None => Vec::new(),
+    };
+    let may_be_whole = outline.needs.is_some() && loops.is_empty();
     let mut sizes =
-        outline.needs.as_ref().and_then(|_| whole(drawn, view, &needs, &abridged, is_short)).unwrap_or_else(|| {
+        may_be_whole.then(|| whole(drawn, view, &needs, &abridged, is_short)).flatten().unwrap_or_else(|| {
             let nodes = trace.inspection.nodes;
             let changes = (nodes > 0).then(|| (nodes, StateChanges::of(trace, moved)));
-            folded(drawn, &Outline { view: view.clone(), needs: Some(needs), ..*outline }, changes, &abridged)
+            folded(drawn, &Outline { view: view.clone(), needs: Some(needs), ..*outline }, changes, &abridged, &loops)
         });
     if let Some(copy) = &annotated {
         sizes
@@ -139,8 +146,7 @@ fn last_event(trace: &Trace, view: &View) -> EventId {
     simultaneous.chain(view.because.iter().copied()).fold(focus, EventId::max)
 }
 
-/// The run up to the violation, if it `is_short` with one row for each message. If it is short enough with a row for each
-/// end of a message too, that form comes first.
+/// The run up to the violation, if it `is_short`.
 fn whole(
     trace: &Trace,
     view: &View,
@@ -150,22 +156,13 @@ fn whole(
 ) -> Option<Vec<Drawing>> {
     let last = Some(last_event(trace, view)).filter(|last| last.0 < MAX_WHOLE_EVENTS)?;
     let shown = abridged.apply(Selection::without(trace, last, &BTreeSet::new()).with_lanes(trace, &needs.lanes));
-    let spacious = rows::rows(&shown, view, &Repeats::default());
-    let dense = dense::densify(spacious.clone());
-    if !is_short(dense.iter().filter(|row| row.events > 0).count()) {
+    let rows = dense::densify(rows::rows(&shown, view, &Repeats::default()));
+    if !is_short(rows.iter().filter(|row| row.events > 0).count()) {
         return None;
     }
     // What follows the violation is no part of the story, so it is not said to be missing.
-    let draw = |rows: &[Row]| {
-        let events = rows.iter().map(|row| row.events).sum::<usize>() + abridged.hidden.range(..=last).count();
-        Page::of(trace, &shown, view, rows, usize::MAX).size(events, usize::MAX)
-    };
-    let dense = draw(&dense);
-    let spacious = (spacious.len() <= WHOLE_ROWS).then(|| draw(&spacious));
-    Some(match spacious.filter(|it| it.lines <= WHOLE_ROWS) {
-        Some(spacious) if spacious.lines <= dense.lines => vec![spacious],
-        spacious => spacious.into_iter().chain([dense]).collect(),
-    })
+    let events = rows.iter().map(|row| row.events).sum::<usize>() + abridged.hidden.range(..=last).count();
+    Some(vec![Page::of(&shown, view, &rows, usize::MAX).size(events, usize::MAX)])
 }
 
 /// The sizes of a run that is not shown whole. `changes` has the number of its nodes, and what has changed them.
@@ -174,6 +171,7 @@ fn folded(
     outline: &Outline,
     changes: Option<(usize, StateChanges)>,
     abridged: &Abridgement,
+    loops: &[Loop],
 ) -> Vec<Drawing> {
     let Outline { view, focus, min_rows, by_cause, needs } = outline;
     let Needs { events: pinned, lanes } = needs.as_ref().expect("the caller has given them");
@@ -188,13 +186,14 @@ fn folded(
         view.because.iter().chain(pinned).copied().chain(novel).collect()
     };
     let repeats = missed_deadline.map_or_else(Repeats::default, |focus| {
-        Repeats::of(trace, focus, &needed_or_novel_events(Novelty::FirstOfAKind), &abridged.never_repeating())
+        Repeats::of(trace, focus, &needed_or_novel_events(Novelty::FirstOfAKind), &abridged.never_repeating(), loops)
     });
     let shown = match missed_deadline {
         Some(focus) => Selection::without(trace, focus, &repeats.events),
         None => Selection::of(trace, view.focus, &needed_or_novel_events(Novelty::TurningPoint)),
     };
-    let shown = abridged.apply(shown.with_lanes(trace, lanes)).of_a_run_with_more(abridged.left_out);
+    let lanes = lanes.iter().copied().chain(loops.iter().flat_map(Loop::lanes)).collect();
+    let shown = abridged.apply(shown.with_lanes(trace, &lanes)).of_a_run_with_more(abridged.left_out);
     // The bug is most often in the handler of the message that led to either end of the story.
     let arrivals = roots.iter().filter_map(|event| selection::handled_arrival(trace, *event));
     let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };
@@ -202,10 +201,12 @@ fn folded(
     let mut sizes = Vec::new();
     let mut max_rows = view.max_rows;
     loop {
-        let size = pages.next_that_fits(max_rows).size(trace.events.len(), max_rows);
+        // What follows the violation is no part of the story, so it is not said to be missing.
+        let size = pages.next_that_fits(max_rows).size(trace.events.len().min(end + 1), max_rows);
         max_rows = size.lines.min(max_rows).saturating_sub(1 + size.lines / SIZE_STEP_DIVISOR);
         sizes.push(size);
-        if max_rows < (*min_rows).max(1) {
+        // A run that only a loop makes long is shown like a short one.
+        if max_rows < (*min_rows).max(1) || (!loops.is_empty() && pages.folder.is_none()) {
             return sizes;
         }
     }
@@ -225,7 +226,7 @@ struct Pages<'a> {
     trace: &'a Trace,
     shown: &'a Selection<'a>,
     view: &'a View,
-    /// The rows of all shown events, until they have to be made dense. A long run has tens of thousands.
+    /// The rows of all shown events, until they have to be folded. A long run has tens of thousands.
     rows: Vec<Row>,
     hints: FoldingHints,
     folder: Option<RowFolder>,
@@ -237,8 +238,8 @@ struct Pages<'a> {
 
 impl<'a> Pages<'a> {
     fn of(trace: &'a Trace, shown: &'a Selection<'a>, view: &'a View, repeats: &Repeats, hints: FoldingHints) -> Self {
-        let rows = rows::rows(shown, view, repeats);
-        let page = (rows.len() <= view.max_rows).then(|| Page::of(trace, shown, view, &rows, usize::MAX));
+        let rows = dense::densify(rows::rows(shown, view, repeats));
+        let page = (rows.len() <= view.max_rows).then(|| Page::of(shown, view, &rows, usize::MAX));
         Pages { trace, shown, view, rows, hints, folder: None, page, budget: view.max_rows }
     }
 
@@ -249,16 +250,16 @@ impl<'a> Pages<'a> {
         while self.page.as_ref().is_none_or(|page| page.lines() > max_rows) {
             let folder = self.folder.get_or_insert_with(|| {
                 let chain = selection::causes(self.trace, self.view.focus.iter().chain(&self.view.because).copied());
-                let mut rows = dense::densify(std::mem::take(&mut self.rows));
+                let mut rows = std::mem::take(&mut self.rows);
                 for row in &mut rows {
-                    row.is_pinned = row.ids.iter().any(|id| self.hints.pinned.contains(id));
+                    row.is_pinned |= row.ids.iter().any(|id| self.hints.pinned.contains(id));
                     let has_no_effect = !row.ids.is_empty() && row.ids.iter().all(|id| self.hints.idle.contains(id));
                     row.is_idle = has_no_effect && !row.is_needed();
                 }
                 RowFolder::of(rows, &chain, self.hints.causes.as_ref())
             });
             let rows = folder.fold(self.shown, self.budget.max(fold::MIN_ROWS_TO_FOLD));
-            let page = self.page.insert(Page::of(self.trace, self.shown, self.view, &rows, max_rows));
+            let page = self.page.insert(Page::of(self.shown, self.view, &rows, max_rows));
             // Some rows take several lines. Fewer rows, with summaries, are better than the last ones alone.
             let lines = page.lines();
             let rows = page.rows.len();

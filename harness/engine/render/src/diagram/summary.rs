@@ -78,7 +78,7 @@ pub(super) fn key(row: &Row) -> RowKey {
         }
         RowKind::Many { lane, others, label, direction: Direction::Arrive } => message(others, &[*lane], label, false),
         RowKind::Many { lane, others, label, direction } => {
-            message(&[*lane], others, label, *direction != Direction::Leave)
+            message(&[*lane], others, label, matches!(direction, Direction::Lost(_)))
         }
         RowKind::Message { from, to, label, .. } => message(&[*from], &[*to], label, loss_reason(row).is_some()),
     }
@@ -93,7 +93,7 @@ pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> R
     let first_kind = kinds.next();
     let only_kind = first_kind.filter(|first| kinds.all(|kind| kind == *first));
     let times = || item_count(&rows.iter().collect::<Vec<_>>());
-    let is_in_flight = |row: &Row| matches!(row.kind, RowKind::Message { part: MessagePart::Departure, .. });
+    let is_in_flight = |row: &Row| row.is_departure;
     let mut claims = vec![Claim::Lost(lost_messages(shown, rows))];
     let kind = match only_kind {
         Some(RowKey::Message { from, to, word, lost: false })
@@ -123,6 +123,9 @@ pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> R
         focus: false,
         explains_focus: false,
         is_pinned: false,
+        is_departure: false,
+        has_outlived_its_sender: false,
+        turn: Vec::new(),
         events: rows.iter().map(|row| row.events).sum(),
         ids: Vec::new(),
         at_us,

@@ -53,9 +53,9 @@ fn a_call_that_goes_well_takes_two_arrows() {
         &trace,
         &View::default(),
         r"
-  ms  client         server
- 0→5  ├── get a ────▶│
-5→10  │◀──── a = 1 ──┤
+  ms  client server
+ 0→5  ├─────▶│  get a
+5→10  │◀─────┤  a = 1
 ",
     );
 }
@@ -72,17 +72,17 @@ fn a_lost_request_ends_in_a_cross_and_says_why() {
         &trace,
         &View::default(),
         r"
-   ms  client                     server
-    0  ├── charge #1 ──╳ cut off  │
-   30  ● attempt 1 timed out      │
-30→35  ├── charge #1 ────────────▶│
-35→40  │◀──────────────── ok #1 ──┤
+   ms  client server
+    0  ├──╳   │  lost (cut off): charge #1
+   30  ●      │  attempt 1 timed out
+30→35  ├─────▶│  charge #1
+35→40  │◀─────┤  ok #1
 ",
     );
 }
 
 #[test]
-fn a_message_found_lost_later_gets_a_row_for_its_end() {
+fn a_message_found_lost_later_is_drawn_where_it_is_sent() {
     let mut trace = rpc();
     let request = trace.send(0, CLIENT, SERVER, "charge #1");
     arrives(&mut trace, 1, CLIENT, SERVER, "ping", 3);
@@ -91,10 +91,9 @@ fn a_message_found_lost_later_gets_a_row_for_its_end() {
         &trace,
         &View::default(),
         r"
-   ms  client                            server
-    0  ├── charge #1 ╌╌                  │
-  1→3  ├── ping ────────────────────────▶│
-0→5.5  │╌╌ charge #1 ──╳ server is down  │
+   ms  client server
+0→5.5  ├──╳   │  lost (server is down): charge #1
+  1→3  ├─────▶│  ping
 ",
     );
 }
@@ -113,14 +112,13 @@ fn a_late_reply_is_seen_being_overtaken() {
         &trace,
         &View::default(),
         r"
-    ms  client                             server
-   0→5  ├── charge #1 ────────────────────▶│
-     5  │                       ╌╌ ok #1 ──┤
-    20  ● timed out                        │
- 20→25  ├── charge #2 ────────────────────▶│
- 25→30  │◀──────────────────────── ok #2 ──┤
-5→42.5  │◀── ok #1 ╌╌                      │
-  42.5  ● took ok #1 for the answer to #2  │
+    ms  client server
+   0→5  ├─────▶│  charge #1
+    20  ●      │  timed out
+ 20→25  ├─────▶│  charge #2
+ 25→30  │◀─────┤  ok #2
+5→42.5  │◀─────┤  ok #1
+  42.5  ●      │  took ok #1 for the answer to #2
 ",
     );
 }
@@ -135,9 +133,9 @@ fn a_message_that_arrives_twice_is_drawn_twice() {
         &trace,
         &View::default(),
         r"
- ms  client                    server
-0→5  ├── charge #1 ───────────▶│
-0→9  │ ╌╌ copy of charge #1 ──▶│
+ ms  client server
+0→5  ├─────▶│  charge #1
+0→9  ├─────▶│  copy of charge #1
 ",
     );
 }
@@ -156,14 +154,12 @@ fn messages_cross_between_three_lanes() {
         &trace,
         &View::default(),
         r"
-   ms  n1                     n2                     n3
-    0  ├── vote 1 to n3 ╌╌    │                      │
-    1  │                      │    ╌╌ vote 1 to n1 ──┤
-  0→5  │                      │ ╌╌ vote 1 from n1 ──▶│
-  1→6  │◀── vote 1 from n3 ╌╌ │                      │
- 7→12  │◀─────────────────────┼───────────── grant ──┤
-12→15  ├── append ───────────▶│                      │
-   15  │                      │                      ● crashes
+   ms  n1 n2 n3
+  0→5  ├──┼─▶│  vote 1
+  1→6  │◀─┼──┤  vote 1
+ 7→12  │◀─┼──┤  grant
+12→15  ├─▶│  │  append
+   15  │  │  ●  n3: crashes
 ",
     );
 }
@@ -178,9 +174,9 @@ fn a_message_to_oneself_stays_on_its_lane() {
         &trace,
         &View::default(),
         r"
- ms  client         server
-0→5  │              ↻ tick
-  5  │              ↻ tick ╳ crash
+ ms  client server
+0→5  │      ↻  tick
+  5  │      ↻  lost (crash): tick
 ",
     );
 }
@@ -196,13 +192,12 @@ fn a_long_silence_gets_a_row_and_a_short_one_does_not() {
         &trace,
         &View::default(),
         r"
-     ms  client         server
-      1  ● waits        │
-   50.9  ● waits        │
-      ⋮  ⋮  50 ms       ⋮
-  100.9  ● waits        │
-      ⋮  ⋮  2,000 ms    ⋮
-2,100.9  ● gives up     │
+     ms  client server
+      1  ●      │  waits
+   50.9  ●      │  waits
+  100.9  ●      │  waits
+      ⋮  ⋮      ⋮  2,000 ms
+2,100.9  ●      │  gives up
 ",
     );
 }
@@ -218,10 +213,10 @@ fn a_focus_cuts_away_what_did_not_lead_to_it() {
         &trace,
         &View::of(focus),
         r"
-… 3 events not shown; the replay shows them all
- ms  n1              n2
-1→4  ├── write 1 ───▶│
-  5  │               ● reads 0 ◀
+… 2 events not shown; the replay shows them all
+ ms  n1 n2
+1→4  ├─▶│  write 1
+  5  │  ●  n2: reads 0 ◀
 ",
     );
 }
@@ -237,11 +232,10 @@ fn a_message_that_is_shown_leaving_is_shown_getting_lost() {
         &trace,
         &View::of(focus),
         r"
- ms  n1                             n2             n3
-  0  ├── write 1 to n3 ╌╌           │              │
-1→4  ├── done ─────────────────────▶│              │
-0→5  │╌╌ write 1 to n3 ──╳ cut off  │              │
-  6  │                              ● reads 0 ◀    │
+ ms  n1 n2 n3
+0→5  ├─╳│  │  lost (cut off): write 1 to n3
+1→4  ├─▶│  │  done
+  6  │  ●  │  n2: reads 0 ◀
 ",
     );
 }
@@ -255,8 +249,8 @@ fn a_message_can_be_what_is_in_focus() {
         &trace,
         &View::of(focus),
         r"
- ms  client            server
-0→5  ├── charge #1 ───▶│ ◀
+ ms  client server
+0→5  ├─────▶│  charge #1 ◀
 ",
     );
 }
@@ -276,13 +270,13 @@ fn what_never_came_is_part_of_why_somebody_gave_up() {
         &trace,
         &View::of(focus),
         r"
-… 2 events not shown; the replay shows them all
-   ms  client              server
-  0→5  ├── charge #1 ─────▶│
-    5  │  lost ╳── ok #1 ──┤
-20→25  ├── charge #2 ─────▶│
-   25  │        ╌╌ ok #2 ──┤
-   40  ● gives up ◀        │
+… 1 event not shown; the replay shows them all
+   ms  client server
+  0→5  ├─────▶│  charge #1
+    5  │   ╳──┤  lost: ok #1
+20→25  ├─────▶│  charge #2
+   25  │   ╌──┤  in flight: ok #2
+   40  ●      │  gives up ◀
 ",
     );
 }
@@ -295,10 +289,10 @@ fn the_last_rows_are_kept_when_there_are_too_many() {
         &View { max_rows: 3, ..View::default() },
         r"
 … 6 events not shown; the replay shows them all
-     ms  client            server
-100→105  ├── charge #2 ───▶│
-    105  │                 ● charged twice
-105→110  │◀─────── ok #2 ──┤
+     ms  client server
+100→105  ├─────▶│  charge #2
+    105  │      ●  charged twice
+105→110  │◀─────┤  ok #2
 ",
     );
 }
@@ -313,8 +307,8 @@ fn rows_that_are_not_shown_take_no_room() {
         &View { max_rows: 1, ..View::default() },
         r"
 … 2 events not shown; the replay shows them all
-  ms  client         server
-5→10  │◀─────── ok ──┤
+  ms  client server
+5→10  │◀─────┤  ok
 ",
     );
 }
@@ -330,9 +324,9 @@ fn the_focus_is_kept_however_few_rows_there_are() {
         &trace,
         &View { max_rows: 1, ..View::of(focus) },
         r"
-… 3 events not shown; the replay shows them all
-ms  client         server
-10  ● gives up ◀   │
+… 2 events not shown; the replay shows them all
+ms  client
+10  ●  gives up ◀
 ",
     );
 }
@@ -347,10 +341,10 @@ fn long_notes_take_several_lines_and_end_in_an_ellipsis_after_the_third() {
         &trace,
         &view,
         r"
- ms  client         server                           ledger
-0→5  ├── get ───────┼───────────────────────────────▶│
-  5  │              ● an account was charged two     │
-     │              │ times for what was one payment │
+ ms  client server ledger
+0→5  ├──────┼─────▶│  get
+  5  │      ●      │  an account was charged two times for
+     │      │      │  what was one payment
 ",
     );
     trace.note(6_000, CLIENT, Tone::Plain, "word ".repeat(80));
@@ -358,35 +352,33 @@ fn long_notes_take_several_lines_and_end_in_an_ellipsis_after_the_third() {
         &trace,
         &view,
         r"
- ms  client   server   ledger
-0→5  ├────────┼───────▶│  get
-  5  │        ●        │  server: an account was charged two
-     │        │        │  times for what was one payment
-  6  ●        │        │  client: word word word word word
-     │        │        │  word word word word word word word
-     │        │        │  word word word word word word wor…
+     client  ledger
+ ms  │   server
+0→5  ├───┼──▶│  get
+  5  │   ●   │  an account was charged two times for what
+     │   │   │  was one payment
+  6  ●   │   │  word word word word word word word word word
+     │   │   │  word word word word word word word word word
+     │   │   │  word word word word word word word word wor…
 ",
     );
 }
 
 #[test]
-fn labels_move_beside_the_diagram_when_there_is_no_room_between_the_lanes() {
+fn labels_stand_beside_the_lanes_in_a_narrow_diagram_too() {
     let (trace, focus) = retried();
     assert_drawn(
         &trace,
         &View { width: 44, ..View::of(focus) },
         r"
-… 2 events not shown; the replay shows them
-all
-     ms  client   server
-    0→5  ├───────▶│  charge #1
-      5  │        ●  server: charged 10
-      5  │     ╳──┤  ok #1: lost
-      ⋮  ⋮        ⋮  95 ms
-    100  ●        │  client: attempt 1 timed
-         │        │  out
-100→105  ├───────▶│  charge #2
-    105  │        ●  server: charged twice ◀
+     ms  client server
+    0→5  ├─────▶│  charge #1
+      5  │      ●  charged 10
+      5  │   ╳──┤  lost: ok #1
+      ⋮  ⋮      ⋮  95 ms
+    100  ●      │  attempt 1 timed out
+100→105  ├─────▶│  charge #2
+    105  │      ●  charged twice ◀
 ",
     );
 }
@@ -406,18 +398,15 @@ fn nine_lanes_fit_on_a_terminal() {
         &trace,
         &View { width: 90, ..View::default() },
         r"
-     ms  n1    n2    n3    n4    n5    n6    n7    n8    n9
-    150  │     ●     │     │     │     │     │     │     │  n2: election timeout, term 2
-    150  │  ╌──┤     │     │     │     │     │     │     │  vote for me, term 2 to n1
-    150  │     ├──╌  │     │     │     │     │     │     │  vote for me, term 2 to n5
-    150  │     ├──╌  │     │     │     │     │     │     │  vote for me, term 2 to n9
-150→155  │◀─╌  │     │     │     │     │     │     │     │  vote for me, term 2 from n2
-155→160  ├────▶│     │     │     │     │     │     │     │  granted, term 2
-150→155  │     │     │     │  ╌─▶│     │     │     │     │  vote for me, term 2 from n2
-155→160  │     │◀────┼─────┼─────┤     │     │     │     │  granted, term 2
-150→155  │     │     │     │     │     │     │     │  ╌─▶│  vote for me, term 2 from n2
-155→160  │     │◀────┼─────┼─────┼─────┼─────┼─────┼─────┤  granted, term 2
-    160  │     ●     │     │     │     │     │     │     │  n2: leader of term 2
+     ms  n1 n2 n3 n4 n5 n6 n7 n8 n9
+    150  │  ●  │  │  │  │  │  │  │  n2: election timeout, term 2
+150→155  │◀─┤  │  │  │  │  │  │  │  vote for me, term 2
+155→160  ├─▶│  │  │  │  │  │  │  │  granted, term 2
+150→155  │  ├──┼──┼─▶│  │  │  │  │  vote for me, term 2
+155→160  │  │◀─┼──┼──┤  │  │  │  │  granted, term 2
+150→155  │  ├──┼──┼──┼──┼──┼──┼─▶│  vote for me, term 2
+155→160  │  │◀─┼──┼──┼──┼──┼──┼──┤  granted, term 2
+    160  │  ●  │  │  │  │  │  │  │  n2: leader of term 2
 ",
     );
 }
@@ -433,8 +422,8 @@ fn a_list_takes_over_where_no_diagram_fits() {
     0→5  client → server:
          charge #1
       5  server: charged 10
-      5  server → client: ok
-         #1: lost
+      5  lost: server →
+         client: ok #1
       ⋮  95 ms
     100  client: attempt 1
          timed out
@@ -477,7 +466,7 @@ fn a_world_without_anybody_has_its_events_all_the_same() {
 fn a_line_break_in_a_label_does_not_break_the_diagram() {
     let mut trace = rpc();
     trace.note(0, CLIENT, Tone::Plain, "two\nlines");
-    assert_eq!(diagram(&trace, &View::default()).to_plain(), "ms  client         server\n 0  ● two lines    │");
+    assert_eq!(diagram(&trace, &View::default()).to_plain(), "ms  client server\n 0  ●      │  two lines");
 }
 
 #[test]
@@ -495,7 +484,7 @@ fn tones_and_losses_have_their_styles() {
     assert_eq!(styled(&View::default(), "charged 10"), Some(Style::Plain));
     assert_eq!(styled(&View::default(), "charged twice"), Some(Style::Bad));
     assert_eq!(styled(&View::of(focus), "◀"), Some(Style::Bad));
-    assert_eq!(styled(&View::of(focus), "not shown"), Some(Style::Dim));
+    assert_eq!(styled(&View { max_rows: 3, ..View::of(focus) }, "not shown"), Some(Style::Dim));
 }
 
 #[test]
@@ -516,8 +505,16 @@ fn no_trace_draws_beyond_the_width_and_rows_asked_for() {
         let plain = text.to_plain();
         let widest = plain.lines().map(|line| line.chars().count()).max().unwrap_or(0);
         assert!(widest <= view.width, "seed {seed}: {widest} columns instead of {}\n{plain}", view.width);
-        // Besides, the names of the lanes, and how much is not shown in up to three lines.
-        assert!(text.lines.len() <= view.max_rows + 4, "seed {seed}: {} lines\n{plain}", text.lines.len());
+        // The head has the names of the lanes and what is not shown, in up to three lines each.
+        let head = 1 + plain.lines().position(|line| line.split_whitespace().next() == Some("ms")).unwrap_or(0);
+        let rows = text.lines.len().saturating_sub(head);
+        // The focus, its cause and the message that has led to it are never cut.
+        let needed = 3 * super::layout::NOTE_LINES + 1;
+        assert!(
+            head <= 6 && rows <= view.max_rows.max(needed),
+            "seed {seed}: {rows} rows instead of {}\n{plain}",
+            view.max_rows
+        );
         let marks = text.lines.iter().flatten().filter(|span| span.style == Style::Bad && span.text.contains('◀'));
         assert_eq!(marks.count() > 0, focus.is_some(), "seed {seed}: the focus, and only it, is marked\n{plain}");
         assert_eq!(text, diagram(&trace, &view), "seed {seed}: the same arguments, the same drawing");

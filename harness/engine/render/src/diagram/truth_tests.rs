@@ -30,7 +30,7 @@ fn repeats(mut round: impl FnMut(&mut Trace, u64)) -> Vec<String> {
     let mut trace = nodes(4);
     (1..=30).for_each(|nth| round(&mut trace, 100 * nth));
     let focus = trace.note(3_050 * MS, Lane(3), Tone::Bad, "time is up");
-    Repeats::of(&trace, focus, &[], &BTreeSet::new()).reported.into_iter().map(|repeat| repeat.text).collect()
+    Repeats::of(&trace, focus, &[], &BTreeSet::new(), &[]).reported.into_iter().map(|repeat| repeat.text).collect()
 }
 
 /// As [`repeats`], if n1, n2 and n3 send to n4, and n2 sends to n1 too. `is_lost` gets the time and the link.
@@ -87,7 +87,7 @@ fn a_range_of_nodes_and_the_others_name_no_node_without_a_lane() {
     sent.into_iter().for_each(|message| _ = trace.receive(MS, Lane(8), message));
     let focus = trace.note(2 * MS, Lane(8), Tone::Bad, "decides");
     let drawn = squeezed(&diagram(&trace, &View { max_rows: 4, ..View::of(focus) }));
-    assert!(drawn.contains("Yes from n1, n3, n5"), "{drawn}");
+    assert!(drawn.contains("n1 n3 n5 n9 0→1 ├──┼──┼─▶│ Yes"), "{drawn}");
 }
 
 #[test]

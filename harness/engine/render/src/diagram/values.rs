@@ -37,12 +37,16 @@ pub(super) fn without_inner_names(value: &str) -> String {
 
 /// The text without the names of fields, and with a count for equal neighbours in a list: `[Vote(0, None) ×3, Vote(1, n2)]`.
 pub(super) fn compact(value: &str) -> String {
-    let value = without_field_names(value);
+    counted(&without_field_names(value))
+}
+
+/// The text with a count for equal neighbours in a list.
+pub(super) fn counted(value: &str) -> String {
     // For each bracket that is open: the text before it, and the items in it so far.
     let mut open = Vec::new();
     let mut items = Vec::new();
     let mut item = String::new();
-    for (_, letter, is_quoted) in scan(&value) {
+    for (_, letter, is_quoted) in scan(value) {
         match letter {
             '(' | '[' | '{' if !is_quoted => {
                 item.push(letter);
@@ -118,9 +122,34 @@ fn without_field_names(value: &str) -> String {
     out
 }
 
+/// The text with each run of one escaped character counted, as in `\u{1f}×19`.
+pub(super) fn with_short_escapes(text: &str) -> std::borrow::Cow<'_, str> {
+    const OPENING: &str = "\\u{";
+    if !text.contains(OPENING) {
+        return text.into();
+    }
+    let mut out = String::new();
+    let mut rest = text;
+    while let Some((start, length)) = rest.find(OPENING).and_then(|start| Some((start, rest[start..].find('}')? + 1))) {
+        let escape = &rest[start..start + length];
+        let after = rest[start..].trim_start_matches(escape);
+        let count = (rest.len() - start - after.len()) / length;
+        out += &rest[..start];
+        out += &if count > 2 { format!("({escape}×{count})") } else { escape.repeat(count) };
+        rest = after;
+    }
+    (out + rest).into()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_run_of_one_escaped_character_is_counted() {
+        let name = format!("add {:?} \\u{{", format!("{:\u{1f}>20}\u{1}", 49));
+        assert_eq!(with_short_escapes(&name), r#"add "(\u{1f}×18)49\u{1}" \u{"#);
+    }
 
     #[test]
     fn what_is_in_a_string_or_a_map_stays() {

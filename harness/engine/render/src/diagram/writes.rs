@@ -304,10 +304,10 @@ mod tests {
         let mut rest = words.as_str();
         for said in [
             "writes vote = 1; no sync yet",
-            "├── 1",
+            "in flight: 1",
             "syncs",
             "writes vote = 2; no sync yet",
-            "├── 2",
+            "in flight: 2",
             "crashes",
             "finds on its disk: vote = 1, 2 records (1 torn) in votes ◀",
         ] {

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim::inspect::{Change, Changed, MAX_TEXT_BYTES, Memory, Picture};
+use sim::running::HandlerKind;
 use sim::{EventId, Kind, Lane, Life, Trace};
 
 use super::track::Track;
@@ -74,6 +75,7 @@ impl NodeTracks {
         let is_own =
             |change: &&Change| change.node.index() == usize::from(lane.0) && window.event_of(change) < window.until;
         let changes: Vec<&Change> = trace.inspection.changes.iter().filter(is_own).collect();
+        let failed_boot = failed_boot(trace, lane);
         let mut disk = DiskTracker::default();
         let mut timers = BTreeMap::new();
         let by_event: Vec<_> = changes.chunk_by(|one, other| window.event_of(one) == window.event_of(other)).collect();
@@ -91,6 +93,9 @@ impl NodeTracks {
                 match &change.what {
                     Changed::Memory(now) => memory = Some(memory_and_remark(now)),
                     Changed::Crashed { .. } if trace.is_inspected() => memory = Some(("", String::new())),
+                    Changed::Stepped if failed_boot.is_some_and(|last| std::ptr::eq(last, *change)) => {
+                        memory = Some(("", "None: boot has panicked.".to_owned()));
+                    }
                     _ => {}
                 }
             }
@@ -115,6 +120,9 @@ impl NodeTracks {
         for (event, picture) in by_event.range(..window.until) {
             self.picture.set(*event, &serde_json::to_string(&picture.parts).expect("it has only string keys"));
         }
+        // The picture from before the crash would otherwise come back with the restart.
+        let failed_at = failed_boot(trace, lane).map(|change| window.event_of(change));
+        failed_at.filter(|event| *event < window.until).into_iter().for_each(|event| self.picture.set(event, ""));
     }
 
     fn record_statuses(&mut self, trace: &Trace, lane: Lane, is_down_at_first: bool, window: Window) {
@@ -139,6 +147,12 @@ impl NodeTracks {
 fn share_of_bytes(by_event: &[&[&Change]], is_of_the_list: fn(&Changed) -> bool) -> usize {
     let events = by_event.iter().filter(|changes| changes.iter().any(|change| is_of_the_list(&change.what))).count();
     (MAX_LISTED_BYTES / events.max(1)).min(MAX_BYTES_PER_LIST)
+}
+
+/// The step in which the `boot` of this node has panicked, if it has.
+fn failed_boot(trace: &Trace, lane: Lane) -> Option<&Change> {
+    trace.inspection.panicked.filter(|it| Lane::from(it.node) == lane && it.kind == HandlerKind::Boot)?;
+    trace.inspection.changes.iter().rfind(|change| change.what == Changed::Stepped)
 }
 
 fn memory_and_remark(memory: &Memory) -> (&str, String) {

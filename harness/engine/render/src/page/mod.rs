@@ -201,7 +201,9 @@ fn page_with_event_limit(story: &Story, steps: Option<&Text>, run: &DrawnRun, ma
     write_schedule(&mut out, story);
     out.push_str("</div>\n");
     if let Some(intervals) = story.intervals.filter(|text| !text.is_empty()) {
-        let _ = writeln!(out, "<h2>What clients did, in time</h2>\n<pre class=\"drawn\">{}</pre>", styled(intervals));
+        let is_panic = story.verdict == CheckStatus::Panicked.as_str();
+        let title = if is_panic { "Where it panics" } else { "What clients did, in time" };
+        let _ = writeln!(out, "<h2>{title}</h2>\n<pre class=\"drawn\">{}</pre>", styled(intervals));
     }
     if let Some(steps) = steps {
         let _ = writeln!(out, "<h2>Step by step</h2>\n<pre class=\"drawn\">{}</pre>", styled(steps));
@@ -253,7 +255,7 @@ fn write_schedule(out: &mut String, story: &Story) {
     if story.schedule.is_empty() {
         return;
     }
-    out.push_str("<div>\n<h2>What it takes</h2>\n<ol class=\"takes\">");
+    out.push_str("<div>\n<h2>Given</h2>\n<ol class=\"takes\">");
     for entry in story.schedule {
         let _ = write!(out, "<li>{}</li>", shortened(entry));
     }

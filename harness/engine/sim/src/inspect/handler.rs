@@ -13,6 +13,7 @@ use crate::digest::digest;
 use crate::disk::Write;
 use crate::host::Effect;
 use crate::node_id::NodeId;
+use crate::running::HandlerKind;
 
 /// How many bytes of one handler's prints are recorded.
 const MAX_PRINTED_BYTES: usize = 4_000;
@@ -31,6 +32,8 @@ pub(crate) struct Handler {
     pub written: BTreeMap<u64, String>,
     /// The handlers of this step. One that has panicked has no effects.
     pub handled: Vec<Handled>,
+    /// The last of them, until it has returned.
+    pub unfinished: Option<HandlerKind>,
 }
 
 thread_local! {
@@ -59,6 +62,7 @@ pub(crate) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: u
         printed,
         written,
         handled: Vec::new(),
+        unfinished: None,
     };
     HANDLER.with_borrow_mut(|handler| handler.get_or_insert(first).at_us = at_us);
 }
@@ -81,9 +85,10 @@ pub(crate) fn is_recording_calls() -> bool {
 }
 
 /// A handler is called for this reason.
-pub(crate) fn record_call(reason: Reason) {
+pub(crate) fn record_call(kind: HandlerKind, reason: Reason) {
     HANDLER.with_borrow_mut(|handler| {
         if let Some(handler) = handler {
+            handler.unfinished = Some(kind);
             handler.handled.push(Handled { at_us: handler.at_us, reason, effects: Vec::new() });
         }
     });
@@ -92,7 +97,9 @@ pub(crate) fn record_call(reason: Reason) {
 /// The handler that was [called](record_call) last has returned with these effects.
 pub(crate) fn record_effects(effects: &[Effect]) {
     HANDLER.with_borrow_mut(|handler| {
-        if let Some(handled) = handler.as_mut().and_then(|handler| handler.handled.last_mut()) {
+        let Some(handler) = handler else { return };
+        handler.unfinished = None;
+        if let Some(handled) = handler.handled.last_mut() {
             handled.effects = effects.to_vec();
         }
     });

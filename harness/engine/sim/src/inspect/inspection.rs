@@ -11,6 +11,7 @@ use crate::disk::Write;
 use crate::event::{EventId, MessageId};
 use crate::host::TimerId;
 use crate::node_id::NodeId;
+use crate::running::Running;
 
 /// How the nodes of a run changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,6 +27,8 @@ pub struct Inspection {
     pub pictures: Vec<Picture>,
     /// The calls of handlers, if the run is inspected.
     pub calls: Calls,
+    /// The handler that has panicked, if the run is inspected.
+    pub panicked: Option<Running>,
     pub(crate) spent_bytes: usize,
     /// The text of what the last handler wrote, by the digests of its writes.
     pub(crate) written: BTreeMap<u64, String>,

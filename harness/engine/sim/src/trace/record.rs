@@ -14,6 +14,7 @@ use crate::disk::{Damage, Keep, Write};
 use crate::host::{RawHost, TimerId};
 use crate::inspect::{Change, Changed, Inspection, Picture, RECORDED_EVENTS, handler};
 use crate::node_id::NodeId;
+use crate::running::Running;
 
 /// How many bytes of text are recorded for a value on a disk, when states are not recorded.
 const SHORT_BYTES: usize = 160;
@@ -171,6 +172,7 @@ impl Trace {
         self.inspection.written = handler.written;
         self.inspection.events.as_ref()?;
         self.push_change(node, Changed::Stepped);
+        self.inspection.panicked = handler.unfinished.map(|kind| Running { node, kind });
         handler.handled.into_iter().for_each(|handled| self.inspection.calls.record(node, handled));
         for (at_us, text) in handler.printed {
             if self.records_states() {

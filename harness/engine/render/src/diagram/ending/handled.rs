@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use sim::inspect::{Changed, Memory};
 use sim::{EventId, Kind, Lane, MessageId, Trace};
 
-use crate::diagram::changes::{changes, with_short_numbers};
+use crate::diagram::changes::{changes, is_cut, with_short_numbers};
 use crate::diagram::lane_names::short_name;
 use crate::diagram::values::without_inner_names;
 
@@ -40,7 +40,13 @@ pub(super) struct Handled<'a> {
     pub trigger: Trigger<'a>,
     /// The `Debug` texts of the state before and after, if they are recorded and differ.
     pub change: Option<(&'a str, &'a str)>,
-    /// Whether its node's state is recorded, so that a step without a change has changed nothing.
+    /// The event that called it, its sends and its notes, and the losses of its messages.
+    pub events: Vec<EventId>,
+    /// When its message was sent, or else when it ran.
+    pub sent_us: u64,
+    /// Whether a client has called it.
+    pub is_request: bool,
+    /// Whether its node's whole state is recorded, so that a step without a change has changed nothing.
     pub has_state: bool,
     /// Its messages to nodes.
     pub sent: Vec<Sent<'a>>,
@@ -76,6 +82,13 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
     for (id, event) in (0..end.0).map(EventId).zip(&trace.events) {
         let current = running.get(&event.lane).copied().filter(|index| all[*index].at_us == event.at_us);
         let states = states_by_cause.get(&id).copied();
+        if let Some(index) =
+            current.filter(|_| states.is_none() && matches!(event.kind, Kind::Send { .. } | Kind::Note { .. }))
+        {
+            all[index].events.push(id);
+        }
+        let mut sent_us = event.at_us;
+        let mut is_request = false;
         let trigger = match (&event.kind, states) {
             (Kind::Send { to, label, .. }, _) if !is_node(*to) => {
                 current.into_iter().for_each(|index| all[index].outputs.push(label));
@@ -92,6 +105,7 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
             (Kind::Lost { message, why }, _) => {
                 if let Some((_, _, Some((index, nth)))) = messages.get(message) {
                     all[*index].sent[*nth].why_lost = Some(why);
+                    all[*index].events.push(id);
                 }
                 continue;
             }
@@ -99,11 +113,17 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
                 let Some((from, label, place)) = messages.get(message).copied() else { continue };
                 if let Some((index, nth)) = place {
                     let next = all.len();
+                    sent_us = all[index].at_us;
                     all[index].sent[nth].handled_by.get_or_insert(next);
                 }
+                is_request = !is_node(from);
                 if is_node(from) { Trigger::Message { from, label } } else { Trigger::Own(label) }
             }
-            (Kind::Note { text, .. } | Kind::Life { text, .. }, Some(_)) => Trigger::Own(text),
+            (Kind::Note { text, .. }, Some(_)) => {
+                is_request = !trace.timer_events.contains(&id);
+                Trigger::Own(text)
+            }
+            (Kind::Life { text, .. }, Some(_)) => Trigger::Own(text),
             (Kind::Note { text, .. }, None) if !trace.timer_events.contains(&id) => {
                 current.into_iter().for_each(|index| all[index].outputs.push(text));
                 continue;
@@ -118,7 +138,10 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
             at_us: event.at_us,
             trigger,
             change: states.filter(|(before, after)| before != after),
-            has_state: states.is_some(),
+            events: vec![id],
+            sent_us,
+            is_request,
+            has_state: states.is_some_and(|(before, after)| !is_cut(before) && !is_cut(after)),
             sent: Vec::new(),
             outputs: Vec::new(),
         });

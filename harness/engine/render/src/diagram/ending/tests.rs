@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use sim::{Context, EventId, Lane, Local, NodeId, Process, Protocol, Seed, Setup, Trace, World};
 
+use super::loops::start_of_series;
 use super::*;
 
 /// n1 asks for votes every 100 ms, and all others refuse. If it is told to, it stops.
@@ -80,21 +81,23 @@ fn run(stopped: usize) -> (Trace, EventId) {
 fn a_loop_is_one_turn_with_its_changes_and_a_count() {
     let (trace, deadline) = run(2);
     let expected = "\
-this happens 20 times from 100 ms on; the last time
-  n1: timer Election; term: 19 → 20
-  n2, n3 get Ask { term: 20 } from n1; term: 19 → 20
-  n1 gets Vote { granted: false } from n2, n3; no change; sends nothing";
+this loop runs 19 times; the last time:
+  timer Election; term: 19 → 20
+  Ask { term: 20 }; n2, n3: term: 19 → 20
+  Vote { granted: false }; n1: no change; sends nothing";
     assert_eq!(loops(&trace, deadline, 78).to_plain().trim(), expected);
 }
 
 #[test]
-fn a_silent_node_has_no_timer_and_the_step_that_made_it_so() {
+fn a_silent_node_comes_last_with_no_timer_and_the_age_of_each_field() {
     let (trace, deadline) = run(0);
     let expected = "\
-n1: term: 6, has_given_up: true
-  no timer runs; last changed at 650 ms (7): has_given_up: false → true
-n2, n3: term: 6
-  no timer runs; last changed at 605 ms (Ask from n1): term: 5 → 6";
+state of n2: term: 6 (since 605 ms); no timer is set;
+  never changed — has_given_up: false
+state of n3: term: 6 (since 605 ms); no timer is set;
+  never changed — has_given_up: false
+state of n1: term: 6 (since 600 ms); has_given_up: true (since 650 ms);
+  no timer is set";
     assert_eq!(node_states(&trace, deadline, 78).to_plain().trim(), expected);
     assert!(loops(&trace, deadline, 78).is_empty());
 }
@@ -104,25 +107,31 @@ fn a_node_whose_state_is_unknown_is_not_said_to_keep_it() {
     let (mut trace, deadline) = run(2);
     trace.inspection.changes.retain(|change| !matches!(change.what, sim::inspect::Changed::Memory(_)));
     let turn = loops(&trace, deadline, 78).to_plain();
-    assert!(turn.contains("from n2, n3; sends nothing") && !turn.contains("no change"), "{turn}");
+    assert!(turn.contains("n1: sends nothing") && !turn.contains("no change"), "{turn}");
 }
 
 #[test]
 fn a_field_that_keeps_changing_does_not_hide_the_last_other_change() {
     let (trace, deadline) = run(2);
     let states = node_states(&trace, deadline, 200).to_plain();
-    assert!(states.contains("timer Election in 50 ms; last changed at 2,000 ms (timer Election)"), "{states}");
-    assert!(states.contains("apart from term, last changed at 650 ms (7): has_given_up"), "{states}");
+    assert!(states.contains("n1: term: 20 (since 2,000 ms); timer Election fires in 50 ms"), "{states}");
+    assert!(states.contains("has_given_up: true (since 650 ms)"), "{states}");
 }
 
 #[test]
 fn a_series_lasts_until_the_end_and_begins_after_a_long_pause() {
     let times_us = [0, 1_000, 1_100, 1_200, 1_300, 1_400];
-    assert_eq!([1_500, 9_000].map(|end_us| length_of_series(&times_us, end_us)), [5, 0]);
-    assert_eq!(length_of_series(&times_us[..3], 1_100), 0);
+    assert_eq!([1_500, 9_000].map(|end_us| start_of_series(&times_us, end_us, 0)), [Some(1_000), None]);
+    assert_eq!(start_of_series(&times_us[..3], 1_100, 0), None);
 }
 
 #[test]
 fn a_series_may_go_on_into_the_millisecond_of_its_deadline() {
-    assert_eq!(length_of_series(&[700, 1_700, 2_700, 3_700], 3_000), 4);
+    assert_eq!(start_of_series(&[700, 1_700, 2_700, 3_700], 3_000, 0), Some(700));
+}
+
+#[test]
+fn events_of_one_instant_are_no_series_and_do_not_end_one() {
+    assert_eq!(start_of_series(&[238; 9], 238, 0), None);
+    assert_eq!(start_of_series(&[100, 200, 300, 400, 400, 400, 400, 400], 400, 0), Some(100));
 }

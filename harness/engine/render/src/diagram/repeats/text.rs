@@ -47,6 +47,7 @@ pub(super) fn describe_group(trace: &Trace, group: &[&Series]) -> Repeat {
         text: format!("{}, {who}: {}", timing.describe(), merge_numbers(&texts)),
         events: group.iter().map(|it| it.left_out).sum(),
         claims: repeating.chain(traffic.claim()).collect(),
+        turn: Vec::new(),
     }
 }
 

@@ -8,31 +8,29 @@
 //!       │   │   │     vote: None → Some(n3)
 //! ```
 //!
-//! `rows.rs` finds the steps, `disk.rs` sums up writes, and `held.rs` lists the state at the end.
+//! `rows.rs` finds the steps, and `disk.rs` sums up writes.
 
 mod disk;
-mod held;
 mod rows;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use report::{Style, Text};
-use sim::inspect::{Changed, Memory};
 use sim::{EventId, Kind, Lane, Life, Tone, Trace};
 
 use self::rows::{Item, Mishap, Rows, Step};
 use super::changes::{changes, with_short_numbers};
+use super::draw;
+use super::ending::States;
 use super::lane_names::short_name;
 use super::layout::text_width;
 use crate::canvas::{Canvas, wrap};
-use crate::explain::{list_in_words, plural, thousands, type_name};
+use crate::explain::{list_in_words, plural, thousands};
 
-const TITLE: &str = "each of these steps is needed, and no other message arrives";
-
-/// How the title begins if steps are left out.
-const NEEDED: &str = "each of these steps is needed";
+/// The name of the lane that several clients share.
+const CLIENTS: &str = "clients";
 
 const NUMBER_TITLE: &str = "step";
 
@@ -46,15 +44,16 @@ const MIN_WORDS_WIDTH: usize = 24;
 /// The most lines for one message or one change.
 const MAX_LINES: usize = 5;
 
-/// The most lines for the fields that no step has changed.
-const MAX_UNCHANGED_LINES: usize = 3;
-
 /// A run of steps, drawn.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct StepDiagram {
-    /// The diagram, and below it the state of the node that has broken the promise.
+    /// The diagram.
     pub text: Text,
+    /// A sentence that says that all steps are needed.
+    pub title: String,
+    /// The state of the node that has broken the promise.
+    pub state: Text,
     /// How many steps it has.
     pub steps: usize,
 }
@@ -87,16 +86,35 @@ impl<'a> Steps<'a> {
     /// Draws the steps in `width` columns.
     pub fn diagram(&self, width: usize) -> StepDiagram {
         let Rows { steps, upkeep } = rows::of(self);
-        let mut drawing = Drawing::new(self.trace, &steps, upkeep, width);
+        let mut drawing = Drawing::new(self.trace, &steps, width);
         for (number, step) in (1..).zip(&steps) {
             drawing.step(number, step);
         }
-        let mut text = drawing.text;
-        if let Some(last) = self.focus.and_then(|focus| steps.iter().find(|step| step.events.contains(&focus))) {
-            add_state(&mut text, self, last, width);
-        }
-        add_advice_on_debug(&mut text, self.trace, width);
-        StepDiagram { text, steps: steps.len() }
+        let needed = match steps.len() {
+            0 => "the nodes have only just booted".to_owned(),
+            1 => "one step is enough".to_owned(),
+            count => format!("all {count} steps are needed"),
+        };
+        let title = match upkeep as u64 {
+            _ if steps.is_empty() => needed,
+            0 => format!("{needed}, and no other message arrives"),
+            more => format!("{needed}; the log's upkeep takes {}", plural(more, "more step")),
+        };
+        StepDiagram { text: drawing.text, title, state: self.state(&steps, width), steps: steps.len() }
+    }
+
+    fn state(&self, steps: &[Step], width: usize) -> Text {
+        let step_of = |event: EventId| steps.iter().position(|step| step.events.contains(&event));
+        let accused = self.focus.and_then(step_of).and_then(|index| steps[index].nodes.last());
+        let (Some(node), Some(last)) = (accused, self.trace.len().checked_sub(1)) else { return Text::default() };
+        // An event of the log's upkeep is in no step.
+        let moment = |event: EventId| match step_of(event) {
+            Some(index) => format!("step {}", index + 1),
+            None => format!("{} ms", thousands(self.trace.events[event.0 as usize].at_us / 1_000)),
+        };
+        let end_of_step = self.focus.and_then(step_of).and_then(|index| steps[index].events.last().copied());
+        States { trace: self.trace, focus: end_of_step.unwrap_or(EventId(last)), width, moment: &moment }
+            .of_the_accused(*node)
     }
 
     /// How many steps the [diagram](Steps::diagram) has. Counting them is much quicker than drawing them.
@@ -115,78 +133,57 @@ pub fn step_count(trace: &Trace, starts: &[EventId], focus: Option<EventId>) -> 
     Steps::of(trace, starts, focus).count()
 }
 
-fn add_state(text: &mut Text, run: &Steps, last: &Step, width: usize) {
-    let Some((node, held)) = last.nodes.last().and_then(|node| Some((*node, held::of(run.trace, *node)?))) else {
-        return;
-    };
-    let name = short_name(&run.trace.lanes[usize::from(node.0)]);
-    // A handler that has panicked leaves no state. If there is one, the panic came after it.
-    let is_earlier = run.ends_with_panic && !last.items.iter().any(|item| matches!(item, Item::State(..)));
-    text.line();
-    let head =
-        if is_earlier { format!("what {name} held before that handler") } else { format!("what {name} holds then") };
-    text.line().push(Style::Dim, head);
-    let fields = in_lines(&held.fields, width.saturating_sub(2));
-    fields.into_iter().for_each(|line| _ = text.line().push(Style::Plain, format!("  {line}")));
-    if !held.unchanged.is_empty() {
-        let unchanged = format!("as at its start: {}", held.unchanged.join("; "));
-        let lines = wrap(&unchanged, width.saturating_sub(2), MAX_UNCHANGED_LINES);
-        lines.into_iter().for_each(|line| _ = text.line().push(Style::Dim, format!("  {line}")));
-    }
-}
-
-fn add_advice_on_debug(text: &mut Text, trace: &Trace, width: usize) {
-    let without_debug = |change: &sim::inspect::Change| match change.what {
-        Changed::Memory(Memory::NoDebug(path)) => Some(type_name(path)),
-        _ => None,
-    };
-    let types: BTreeSet<_> = trace.inspection.changes.iter().filter_map(without_debug).collect();
-    if !types.is_empty() {
-        let advice =
-            format!("With #[derive(Debug)] on {}, each step shows its changes.", list_in_words(&Vec::from_iter(types)));
-        text.line();
-        wrap(&advice, width, usize::MAX).into_iter().for_each(|line| _ = text.line().push(Style::Dim, line));
-    }
-}
-
 struct Drawing<'a> {
     trace: &'a Trace,
-    /// The lanes on which something happens.
+    /// The lanes on which something happens. The last one may stand for several clients.
     lanes: Vec<Lane>,
+    has_many_clients: bool,
     /// The lanes that are down.
     down: BTreeSet<Lane>,
+    /// The number of the step in which each node has last crashed.
+    last_crashes: BTreeMap<Lane, usize>,
     spacing: usize,
     width: usize,
     text: Text,
 }
 
 impl<'a> Drawing<'a> {
-    fn new(trace: &'a Trace, steps: &[Step], upkeep: usize, width: usize) -> Self {
+    fn new(trace: &'a Trace, steps: &[Step], width: usize) -> Self {
         let others = |item: &Item| match item {
             Item::Arrival { from, .. } => from.clone(),
             Item::Request { from: client, .. } | Item::Answer { to: client, .. } => vec![*client],
             _ => Vec::new(),
         };
         let of_step = |step: &Step| step.items.iter().flat_map(others).chain(step.nodes.clone()).collect::<Vec<_>>();
-        let lanes = Vec::from_iter(steps.iter().flat_map(of_step).collect::<BTreeSet<_>>());
+        let mut lanes = Vec::from_iter(steps.iter().flat_map(of_step).collect::<BTreeSet<_>>());
+        let nodes = lanes.partition_point(|lane| usize::from(lane.0) < trace.inspection.nodes);
+        let has_many_clients = lanes.len() > nodes + 1;
+        lanes.truncate(nodes + 1);
         // A node that joins later is down until then.
         let joins = |lane: &Lane| {
             let first = trace.events.iter().find(|event| event.lane == *lane);
             first.is_some_and(|event| matches!(event.kind, Kind::Life { state: Life::Up, .. }))
         };
         let down = lanes.iter().copied().filter(joins).collect();
-        let mut drawing = Drawing { trace, lanes, down, spacing: MIN_SPACING, width, text: Text::default() };
+        let mut drawing = Drawing {
+            trace,
+            lanes,
+            has_many_clients,
+            down,
+            last_crashes: BTreeMap::new(),
+            spacing: MIN_SPACING,
+            width,
+            text: Text::default(),
+        };
         let inner = drawing.lanes.iter().rev().skip(1).map(|lane| text_width(drawing.name(*lane)) + 1);
         drawing.spacing = inner.max().unwrap_or(0).max(MIN_SPACING);
         drawing.width = width.max(drawing.words_x() + MIN_WORDS_WIDTH);
         let mut head = Canvas::new(drawing.width);
         head.write(0, NUMBER_TITLE, Style::Dim);
         drawing.lanes.iter().for_each(|lane| head.write(drawing.x(*lane), drawing.name(*lane), Style::Strong));
-        let title = match upkeep as u64 {
-            0 => TITLE.to_owned(),
-            more => format!("{NEEDED}; the log's upkeep takes {}", plural(more, "more step")),
-        };
-        drawing.text.line().push(Style::Dim, title);
+        if let Some(clients) = drawing.lanes.last().filter(|_| has_many_clients) {
+            head.write(drawing.x(*clients), &format!("{CLIENTS:0$}", drawing.width), Style::Strong);
+        }
         drawing.text.lines.push(head.finish());
         drawing
     }
@@ -202,7 +199,7 @@ impl<'a> Drawing<'a> {
     }
 
     fn x(&self, lane: Lane) -> usize {
-        LEFT + self.spacing * self.lanes.binary_search(&lane).expect("a lane that is used is drawn")
+        LEFT + self.spacing * self.lanes.binary_search(&lane).unwrap_or(self.lanes.len() - 1)
     }
 
     fn words_x(&self) -> usize {
@@ -221,6 +218,9 @@ impl<'a> Drawing<'a> {
             let is_marked = step.marked == Some(index);
             let style = if is_marked { Style::Bad } else { style_of(item) };
             let mut first = self.marks(step, item, style);
+            if let Item::Life(Life::Down, _) = item {
+                self.last_crashes.extend(step.nodes.iter().map(|node| (*node, number)));
+            }
             if index == 0 {
                 first.write(0, &format!("{number:>0$}", NUMBER_TITLE.len()), Style::Dim);
             }
@@ -259,19 +259,7 @@ impl<'a> Drawing<'a> {
     fn arrows(&self, canvas: &mut Canvas, arrows: &[(Lane, Lane)], style: Style) {
         let is_lifeline = |x: usize| self.lanes.iter().any(|lane| self.x(*lane) == x && !self.down.contains(lane));
         let ends: Vec<(usize, usize)> = arrows.iter().map(|(from, to)| (self.x(*from), self.x(*to))).collect();
-        for x in ends.iter().flat_map(|(from, to)| from.min(to) + 1..*from.max(to)) {
-            canvas.put(x, if is_lifeline(x) { '┼' } else { '─' }, style);
-        }
-        for (from, to) in &ends {
-            let reaches = |x: usize| ends.iter().any(|(start, end)| (*start.min(end)..=*start.max(end)).contains(&x));
-            let joint = match (reaches(from - 1), reaches(from + 1)) {
-                (true, true) => '┼',
-                (true, false) => '┤',
-                (false, _) => '├',
-            };
-            canvas.put(*from, joint, style);
-            canvas.put(if to > from { to - 1 } else { to + 1 }, if to > from { '▶' } else { '◀' }, style);
-        }
+        draw::arrows(canvas, &ends, |x| if is_lifeline(x) { '┼' } else { '─' }, style);
     }
 
     /// The first item of a step names its nodes.
@@ -279,20 +267,25 @@ impl<'a> Drawing<'a> {
         let nodes = self.names(&step.nodes);
         let who = if is_first { format!("{nodes}: ") } else { String::new() };
         let words = match item {
-            Item::Request { label, .. } => format!("{who}{label}"),
-            Item::Arrival { from, label, sent_in, mishap } => {
+            Item::Request { from, label } => format!("{who}{label}{}", self.client_unless_named("from", *from, label)),
+            Item::Answer { to, label } => format!("{who}{label}{}", self.client_unless_named("to", *to, label)),
+            Item::Arrival { label, sent_in, mishap, .. } => {
                 let gets = if step.nodes.len() > 1 { "get" } else { "gets" };
-                let words = format!("{nodes} {gets} {label} from {}{}", self.names(from), origin(sent_in, number));
+                let words = format!("{nodes} {gets} {label}{}", origin(sent_in, number));
                 let mishap = mishap.map(|mishap| match mishap {
                     Mishap::Duplicate => "a duplicate".to_owned(),
                     Mishap::Delay { in_flight_ms } => format!("delayed by {} ms", thousands(in_flight_ms)),
                 });
-                return [with_short_numbers(&words)].into_iter().chain(mishap).collect();
+                let is_older = |crash: &usize| sent_in.iter().any(|sent| sent < crash);
+                let crash =
+                    step.nodes.iter().find_map(|node| self.last_crashes.get(node)).filter(|crash| is_older(crash));
+                let crash = crash.map(|crash| format!("that was before its crash in step {crash}"));
+                return [with_short_numbers(&words)].into_iter().chain(crash).chain(mishap).collect();
             }
             Item::OwnMessage(label) => format!("gets its own {label}"),
             Item::Timers(labels) => format!("{who}{}, at {} ms", counted(labels), thousands(step.at_us / 1_000)),
             Item::Sends(label) => format!("sends {label}"),
-            Item::Answer { label: words, .. } | Item::Note(_, words) | Item::Life(_, words) => format!("{who}{words}"),
+            Item::Note(_, words) | Item::Life(_, words) => format!("{who}{words}"),
             Item::Disk(writes) => {
                 let mut clauses = writes.clauses();
                 clauses[0].insert_str(0, "disk: ");
@@ -301,6 +294,12 @@ impl<'a> Drawing<'a> {
             Item::State(before, after) => return changes("", before, after),
         };
         vec![with_short_numbers(&words)]
+    }
+
+    /// Names the client of a request or an answer, if neither its lane nor its label does.
+    fn client_unless_named(&self, preposition: &str, client: Lane, label: &str) -> String {
+        let name = self.name(client);
+        if self.has_many_clients && !label.contains(name) { format!(" ({preposition} {name})") } else { String::new() }
     }
 
     fn write(&mut self, first: Canvas, (clauses, mark): (&[String], &str), indent: usize, style: Style) {

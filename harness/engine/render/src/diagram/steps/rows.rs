@@ -190,7 +190,7 @@ impl Reader<'_> {
                 if from == event.lane {
                     return Some(Item::OwnMessage(without_inner_names(label)));
                 }
-                let label = without_inner_names(label);
+                let label = fitted_label(label);
                 if !self.is_node(from) {
                     return Some(Item::Request { from, label });
                 }
@@ -234,6 +234,12 @@ impl Reader<'_> {
             None => self.steps.push(step),
         }
     }
+}
+
+/// A message with all names of its fields, unless it is long.
+fn fitted_label(label: &str) -> String {
+    const MAX_CHARS: usize = 100;
+    if label.chars().count() <= MAX_CHARS { label.to_owned() } else { without_inner_names(label) }
 }
 
 /// The writes at the end of a step, to which more are added.

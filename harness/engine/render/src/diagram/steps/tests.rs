@@ -28,7 +28,8 @@ impl Run {
     fn drawn(mut self) -> String {
         let focus = self.call().note(900 * MS, Lane(0), Tone::Bad, "is wrong");
         let steps = Steps { max_latency_us: 10 * MS, ..Steps::of(&self.trace, &self.starts, Some(focus)) };
-        steps.diagram(200).text.to_plain()
+        let diagram = steps.diagram(200);
+        format!("{}\n{}", diagram.title, diagram.text.to_plain())
     }
 }
 
@@ -66,7 +67,7 @@ fn a_delay_and_a_duplicate_are_named() {
     run.call().receive(300 * MS, Lane(1), message);
     run.call().receive(301 * MS, Lane(1), message);
     let drawn = run.drawn();
-    assert!(drawn.contains("from n1; delayed by 300 ms") && drawn.contains("in step 1; a duplicate"), "{drawn}");
+    assert!(drawn.contains("n2 gets Append; delayed by 300 ms") && drawn.contains("in step 1; a duplicate"), "{drawn}");
 }
 
 #[test]
@@ -82,5 +83,5 @@ fn the_upkeep_of_the_given_log_is_only_counted() {
     run.call().receive(2 * MS, Lane(0), entries);
     let drawn = run.drawn();
     assert!(drawn.contains("upkeep takes 2 more steps") && !drawn.contains("heartbeat"), "{drawn}");
-    assert!(drawn.contains("n1 gets log: 1: x from n2\n"), "{drawn}");
+    assert!(drawn.contains("n1 gets log: 1: x\n"), "{drawn}");
 }

@@ -211,6 +211,11 @@ impl<W: World> Experiment for PromiseTest<W> {
         self.world.implied_faults(entries, trace)
     }
 
+    fn is_good_example(&self, violation: &explore::Violation) -> bool {
+        // That is how `Debug` prints a control character.
+        self.world.shows_harm(violation) && !violation.happened.contains("\\u{")
+    }
+
     fn with_faults_over(&self, schedule: &Plan<W::Setup, W::Entry>, at_ms: u64) -> Option<Plan<W::Setup, W::Entry>> {
         self.world.with_faults_over(schedule, at_ms)
     }

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use explore::{Evidence, Lowered, Plan, Resolved, Verdict};
+use explore::{Evidence, Lowered, Plan, Resolved, Verdict, Violation};
 use sim::crash_point::CrashPoint;
 use sim::{Seed, Trace};
 
@@ -64,6 +64,11 @@ pub trait World: Send + Sync + 'static {
     /// too.
     fn implied_faults(&self, _entries: &[Self::Entry], _trace: &Trace) -> Vec<(u64, String)> {
         Vec::new()
+    }
+
+    /// Whether a violation shows damage, and not only a habit that leads to it. A run that does is reported in preference.
+    fn shows_harm(&self, _violation: &Violation) -> bool {
+        true
     }
 
     /// The schedule with the end of its faults at this time, or as soon after it as its entries allow, and with all

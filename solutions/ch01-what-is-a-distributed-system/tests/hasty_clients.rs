@@ -60,5 +60,5 @@ fn a_client_without_a_backoff_is_told_so_in_the_first_run() {
 #[test]
 fn a_client_that_ignores_retry_after_is_not_blamed_for_its_backoff() {
     let (message, _) = told::<Hasty<true>>("waits_grow_exponentially_up_to_a_cap");
-    assert!(message.contains("to retry after"), "{message}");
+    assert!(message.contains("was told at 15 ms to wait 12 ms"), "{message}");
 }

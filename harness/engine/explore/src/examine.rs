@@ -160,9 +160,37 @@ pub fn examine_schedules<X: Experiment>(
         let is_repeated = is_drawn && is_repeated(schedules);
         schedules += u64::from(is_drawn);
         on_progress(if is_drawn { RunProgress::Schedule(schedules) } else { RunProgress::Aside });
-        confirm_and_shrink(experiment, key, plan, trial, is_repeated, on_progress)
+        let later =
+            &indices[if trial.outcome.is_poor_example(experiment) { schedules as usize } else { indices.len() }..];
+        match good_example(experiment, check, seed, later, on_progress) {
+            Some((key, plan, trial)) => confirm_and_shrink(experiment, &key, &plan, &trial, false, on_progress),
+            None => confirm_and_shrink(experiment, key, plan, trial, is_repeated, on_progress),
+        }
     });
     (finding.unwrap_or(Finding::Holds), schedules)
+}
+
+/// A run, with its key and its schedule.
+type KeyedTrial<X> = (RunKey, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>, Trial);
+
+/// The first of these schedules whose violation is a [good example](Experiment::is_good_example). Only a few are tried,
+/// because the verdict is known already.
+fn good_example<X: Experiment>(
+    experiment: &X,
+    check: &str,
+    seed: u64,
+    indices: &[u64],
+    on_progress: &mut dyn FnMut(RunProgress),
+) -> Option<KeyedTrial<X>> {
+    const MAX_TRIES: usize = 24;
+    indices.iter().take(MAX_TRIES).find_map(|index| {
+        let key = RunKey::new(seed, check, *index);
+        let plan = key.plan(experiment);
+        let trial = experiment.run(key.run_seed, &plan, Detail::Verdict);
+        on_progress(RunProgress::Aside);
+        let is_good = matches!(&trial.outcome, Outcome::Broken(violation) if experiment.is_good_example(violation));
+        is_good.then_some((key, plan, trial))
+    })
 }
 
 /// Whether the promise fails in one of these schedules, and their evidence. Nothing is confirmed or shrunk.

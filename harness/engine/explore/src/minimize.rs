@@ -126,7 +126,8 @@ impl<X: Experiment> Minimizer<'_, X> {
         let trial = self.experiment.run(self.seed, &reduction.of(self.experiment, self.original)?, Detail::Verdict);
         self.spent += trial.cost;
         (self.on_progress)(RunProgress::Aside);
-        trial.outcome.same_kind(self.outcome).then(|| events_to_the_violation(&trial))
+        let is_worse = trial.outcome.is_poor_example(self.experiment) && !self.outcome.is_poor_example(self.experiment);
+        (trial.outcome.same_kind(self.outcome) && !is_worse).then(|| events_to_the_violation(&trial))
     }
 
     /// Removes in one go all entries that did nothing before the violation of the `failed` run, because a schedule may

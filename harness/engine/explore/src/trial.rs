@@ -66,6 +66,12 @@ pub trait Experiment {
         Vec::new()
     }
 
+    /// Whether a violation makes a good example. If the first one does not, a few more schedules are searched for one that
+    /// does, and shrinking keeps it so.
+    fn is_good_example(&self, _violation: &Violation) -> bool {
+        true
+    }
+
     /// The schedule with the end of its faults at this time, or as soon after it as its entries allow, and with all
     /// that follows moved up. It is `None` unless that is sooner, and the promise must still hold then.
     fn with_faults_over(
@@ -152,6 +158,11 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// Whether it is a violation that is no [good example](Experiment::is_good_example).
+    pub(crate) fn is_poor_example(&self, experiment: &impl Experiment) -> bool {
+        matches!(self, Outcome::Broken(violation) if !experiment.is_good_example(violation))
+    }
+
     pub(crate) fn same_kind(&self, other: &Outcome) -> bool {
         std::mem::discriminant(self) == std::mem::discriminant(other)
     }

@@ -59,7 +59,7 @@ pub(crate) fn recovers(states: &mut StateTable<'_>, state_ids: &[u32], rule_stat
 fn endless(events: u64, in_flight: usize) -> Violation {
     Violation::of(
         BOUNDED_WORK,
-        format!("{events} events had happened on a reliable network, and they did not stop"),
+        format!("{events} events had happened on a reliable network, and the nodes were still busy"),
         "a number of messages and timers that fits the task",
         format!("{events} events, and {in_flight} messages in flight"),
     )

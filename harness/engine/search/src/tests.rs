@@ -282,7 +282,7 @@ fn busy_nodes_get_their_full_time_unless_they_never_stop() {
     let found = |small| find(exhaustive(nodes, small, EventuallyAcquired::default)).map(|(happened, _)| happened);
     assert_eq!(found(|| ticking(1, 7_000)), None);
     assert_eq!(found(|| ticking(1, 5_500)).as_deref(), Some("nobody has it"));
-    assert!(found(|| ticking(0, 7_000)).is_some_and(|happened| happened.ends_with("they did not stop")));
+    assert!(found(|| ticking(0, 7_000)).is_some_and(|happened| happened.ends_with("the nodes were still busy")));
 }
 
 #[test]

@@ -386,7 +386,7 @@ mod tests {
             "the fetch at 10 ms asked for 4 keys before the batch was full or its window had ended; it contains key \
              101 twice"
         );
-        assert!(violation.expected.contains("with 4 different keys"), "{}", violation.expected);
+        assert!(violation.expected.contains("has 4 different keys"), "{}", violation.expected);
         assert!(violation.actual.starts_with("4 keys, but only 3 different keys;"), "{}", violation.actual);
     }
 

@@ -97,6 +97,8 @@ pub fn exactly_once(history: &History, evidence: &mut Evidence) -> Verdict {
                 None => violation.at(call.ended),
             });
         }
+    }
+    for call in &history.calls {
         if let Some(pair) =
             attempts_of(history, call).windows(2).find(|pair| pair[0].attempt.key != pair[1].attempt.key)
         {

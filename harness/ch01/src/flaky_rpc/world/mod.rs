@@ -15,7 +15,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use explore::{Lowered, Plan, Quantity, Resolved};
+use explore::{Lowered, Plan, Quantity, Resolved, Violation};
 use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use harness::remote_runtime::next_process;
@@ -50,6 +50,11 @@ impl World for Bank {
         let clients = (1..=schedule.setup.clients).map(|client| client_name(client, schedule.setup.clients));
         let trace = Trace::new(clients.chain(["bank".to_owned()]));
         play(seed, limit_ms(&schedule), trace, |async_run| run_schedule(self.make, seed, schedule, async_run))
+    }
+
+    /// A changed key is only the cause. The harm is a card that is charged twice.
+    fn shows_harm(&self, violation: &Violation) -> bool {
+        violation.promise != Some(super::rules::titles::SAME_KEY)
     }
 
     /// Shrinks a failing schedule by lowering the number of calls in one entry.

@@ -126,3 +126,46 @@ fn code_that_runs_differently_each_time_gets_no_verdict() {
     let toy = Toy { drift: true, ..Toy::new(NEVER_DRAWN) };
     assert!(matches!(find(&toy).0, Finding::NotDeterministic(_)));
 }
+
+/// Each schedule fails with a 1. From the third on, a 2 makes that visible.
+struct Subtle;
+
+impl Experiment for Subtle {
+    type Entry = u64;
+    type Setup = ();
+    fn draw(&self, _: Seed, index: u64) -> Plan<(), u64> {
+        Plan { setup: (), entries: if index < 2 { vec![0, 1] } else { vec![0, 1, 2, 3] } }
+    }
+    fn run(&self, _: Seed, plan: &Plan<(), u64>, _: Detail) -> Trial {
+        let happened = if plan.entries.contains(&2) { "harm" } else { "a habit" };
+        let outcome =
+            if plan.entries.contains(&1) { Outcome::Broken(Violation::new(happened, "", "")) } else { Outcome::Kept };
+        Trial { outcome, evidence: Evidence::default(), cost: 1, trace: Trace::default() }
+    }
+    fn schedules(&self) -> u64 {
+        3
+    }
+    fn needs(&self) -> &[&'static str] {
+        &[]
+    }
+    fn is_good_example(&self, violation: &Violation) -> bool {
+        violation.happened == "harm"
+    }
+}
+
+#[test]
+fn a_run_that_shows_the_harm_is_preferred_and_is_not_shrunk_to_one_that_does_not() {
+    let found = |indices: &[u64]| match examine_schedules(
+        &Subtle,
+        "check",
+        1,
+        indices,
+        &mut Evidence::default(),
+        &mut |_| {},
+    ) {
+        (Finding::Broken(violation, failure), _) => (violation.happened, failure.entries.join(" ")),
+        (other, _) => panic!("{other:?}"),
+    };
+    assert_eq!(found(&[0, 1, 2]), ("harm".to_owned(), "1 2".to_owned()));
+    assert_eq!(found(&[0, 1]), ("a habit".to_owned(), "1".to_owned()));
+}

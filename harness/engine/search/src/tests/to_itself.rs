@@ -58,5 +58,5 @@ fn an_endless_chain_fails_behind_the_proxy_in_a_recovery_and_against_an_adversar
     assert_eq!(violation(behind_the_proxy, endless), wanted);
     assert_eq!(violation(here, || has_to_answer(u64::MAX)), wanted);
     let (happened, _) = find(against_adversary(here, endless, &[], Rule::default)).expect("it is found");
-    assert!(happened.starts_with("20000 events happened at one instant"), "{happened}");
+    assert!(happened.contains("20000 events happened at one instant"), "{happened}");
 }

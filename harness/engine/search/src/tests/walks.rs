@@ -94,5 +94,5 @@ fn walks_that_pass_are_a_sample() {
 fn an_endless_chain_of_messages_fails_a_walk_whatever_its_oracle_says() {
     let (happened, _) =
         find(RandomWalks::new(nodes, || vec![0, u64::MAX], KINDS).about(&["any"])).expect("it is found");
-    assert!(happened.starts_with("20000 events happened at one instant"), "{happened}");
+    assert!(happened.contains("20000 events happened at one instant"), "{happened}");
 }

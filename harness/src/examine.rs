@@ -287,11 +287,7 @@ impl BoundPromise {
             if undrawn.counterexample.is_some() {
                 on_interim(tell::Interim::Undrawn(Box::new(undrawn)));
             }
-            let ends_with_states = match &check_run.finding {
-                Finding::Broken(violation, _) => tell::is_missed_deadline(violation),
-                finding => matches!(finding, Finding::Panicked(..)),
-            };
-            if medium.stories.is_some() || ends_with_states && medium.width.is_some() {
+            if medium.stories.is_some() || medium.width.is_some() {
                 let source = check_run.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
                 source.inspect(exercise, &mut check_run.finding, on_progress);
             }

@@ -11,6 +11,7 @@
 
 mod as_tests;
 mod request;
+mod stall;
 mod witnesses;
 
 use std::io::{Read, Write};
@@ -198,9 +199,8 @@ fn grade_check(
         std::process::exit(1)
     });
     let failure = reported.result.replay.as_ref().map(|token| Token::from_str(token).expect("the token was made here"));
-    let may_be_short =
-        request.wants_short_runs && matches!(reported.result.status, CheckStatus::Violated | CheckStatus::Panicked);
-    let short = failure.as_ref().filter(|_| may_be_short && exercise.has_short_runs()).and_then(|token| {
+    let may_be_short = request.wants_short_runs && exercise.has_short_runs(reported.result.status);
+    let short = failure.as_ref().filter(|_| may_be_short).and_then(|token| {
         // The code under test may hang in a run that the check has not made.
         reporter.send_optional(&OptionalFrame::Failed(Box::new(reported.result.clone())));
         memory::with_room_to_draw(|| exercise.short_run(token, &mut on_progress))
@@ -337,13 +337,26 @@ fn end_with_watcher() {
 #[expect(clippy::disallowed_methods, reason = "it waits for real time, in which no check takes part")]
 fn send_heartbeats(nonce: String, reports_advances: bool) {
     let heartbeat = Frame::Heartbeat.encode(&nonce);
-    let mut advanced = Vec::with_capacity(nonce.len() + 256);
+    // JSON takes up to six bytes for one.
+    let mut encoded = Vec::with_capacity(nonce.len() + 6 * stall::MAX_BYTES);
+    let mut stalled = OptionalFrame::Stalled(String::with_capacity(stall::MAX_BYTES));
+    let mut silent_beats = 0;
     in_the_background(move || {
         loop {
             std::thread::sleep(HEARTBEAT_EVERY);
             let has_reported = HAS_REPORTED.swap(false, Ordering::Relaxed);
             let position = sim::heartbeat::take_advance().filter(|_| reports_advances);
-            if !sim::heartbeat::take() || has_reported {
+            let has_beaten = sim::heartbeat::take();
+            silent_beats = if has_beaten || has_reported { 0 } else { silent_beats + 1 };
+            if let OptionalFrame::Stalled(place) = &mut stalled
+                && silent_beats == 1
+                && reports_advances
+            {
+                stall::describe(place);
+                stalled.encode_into(&nonce, &mut encoded);
+                write_frame(&encoded);
+            }
+            if !has_beaten || has_reported {
                 continue;
             }
             write_frame(heartbeat.as_bytes());
@@ -351,8 +364,8 @@ fn send_heartbeats(nonce: String, reports_advances: bool) {
                 let mut advance = Advance::new(position.now_ms, position.wake_ups);
                 advance.timers = position.timers;
                 advance.goal_ms = position.goal_ms;
-                OptionalFrame::Advanced(advance).encode_into(&nonce, &mut advanced);
-                write_frame(&advanced);
+                OptionalFrame::Advanced(advance).encode_into(&nonce, &mut encoded);
+                write_frame(&encoded);
             }
         }
     });

@@ -86,6 +86,11 @@ impl Panic {
         description.rsplit_once("` at ").map_or("", |(_, place)| place)
     }
 
+    /// The message in a [description](Panic::describe).
+    pub(crate) fn message_in(description: &str) -> &str {
+        description.rsplit_once("` at ").and_then(|(quoted, _)| quoted.strip_prefix('`')).unwrap_or(description)
+    }
+
     /// The message and the location, for people. The text is safe to print on a terminal.
     pub fn describe(&self) -> String {
         format!("`{}` at {}", sanitize(&self.message), sanitize(&self.place))

@@ -1,13 +1,13 @@
 //! Turns a finding into a result that a learner can read.
 //!
-//! The result follows the order in which a learner asks: what was promised, what happened instead, what it took, what
-//! it looked like, how to see it again, where it is explained.
+//! The result has the parts of a failure report: the broken promise, what was given, the diagram, the state of the
+//! accused node, and the token. `cargo xtask` lays them out.
 
 use std::collections::BTreeSet;
 
 use explore::{Failure, Finding, Token, Violation};
 use render::View;
-use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, loops, node_states, replay_diagram};
+use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, node_state, node_states, replay_diagram};
 use render::explain::plural;
 use render::page::Story;
 use report::coverage::Searched;
@@ -16,6 +16,7 @@ use report::text::sentence;
 use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Screen, Text};
 use sim::{EventId, Kind, Lane, Tone, Trace};
 
+use crate::panics::Panic;
 use crate::short_run::ShortRun;
 use crate::short_run::script::Breach;
 use crate::stories::{REPLAY_COMMAND, Stories};
@@ -24,7 +25,7 @@ pub(crate) mod fault_events;
 pub(crate) mod late_copies;
 pub(crate) mod mentions;
 pub(crate) mod nondeterminism;
-mod source_line;
+mod panic;
 mod title;
 
 pub use mentions::first_node_named_in;
@@ -268,20 +269,41 @@ fn screen(violation: &Violation, trace: &Trace, judged: &str) -> Screen {
     Screen { promise, events, ..Screen::default() }
 }
 
-/// What a screen shows after the diagram of a whole run: the lines that continue each size of it, and the states of the
-/// nodes. Only a missed deadline and a panic have such an ending.
-fn ending(violation: &Violation, trace: &Trace, panic: Option<&str>, width: usize) -> (Text, Text) {
-    const INDENT: usize = 2;
-    let states_at = |event| node_states(trace, event, width.saturating_sub(INDENT));
-    match (violation.focus, panic) {
-        (focus, Some(panic)) => {
-            // The event before a panic is the one that its node was handling.
-            let handled = focus.and_then(|focus| focus.0.checked_sub(1)).map(EventId);
-            (source_line::of(panic, width), handled.map_or_else(Text::default, states_at))
-        }
-        (Some(focus), None) if is_missed_deadline(violation) => (loops(trace, focus, width), states_at(focus)),
-        _ => (Text::default(), Text::default()),
+/// The state of the accused node. If a deadline was missed, those of the other nodes come before it.
+fn states(violation: &Violation, trace: &Trace, width: usize) -> Text {
+    let Some(focus) = violation.focus else { return Text::default() };
+    if is_missed_deadline(violation) {
+        return node_states(trace, focus, width);
     }
+    accused(violation, trace).map_or_else(Text::default, |node| {
+        // The marked event may be the first of several that one handler causes.
+        let marked = &trace.events[focus.0 as usize];
+        let is_of_the_handler = |event: &&sim::trace::Event| {
+            (event.at_us, event.lane) == (marked.at_us, node) && matches!(event.kind, Kind::Send { .. })
+        };
+        let later = trace.events[focus.0 as usize + 1..].iter().take_while(is_of_the_handler).count();
+        node_state(trace, EventId(focus.0 + later as u32), node, width)
+    })
+}
+
+/// The node that has panicked or has done the marked event, or else the first one that the violation names.
+pub(crate) fn accused(violation: &Violation, trace: &Trace) -> Option<Lane> {
+    let marked = trace.events.get(violation.focus?.0 as usize)?;
+    let sender = || {
+        let Kind::Receive { message } = marked.kind else { return None };
+        let is_sent =
+            |event: &&sim::trace::Event| matches!(event.kind, Kind::Send { message: it, .. } if it == message);
+        trace.events.iter().find(is_sent).map(|event| event.lane)
+    };
+    let panicked = trace.inspection.panicked.map(|handler| Lane::from(handler.node));
+    let mut suspects =
+        panicked.into_iter().chain([marked.lane]).chain(sender()).chain(mentions::nodes(&violation.happened, trace));
+    suspects.find(|lane| usize::from(lane.0) < trace.inspection.nodes)
+}
+
+/// The violation as a person reads it. `panic` describes the run's panic.
+fn for_people(violation: &Violation, trace: &Trace, panic: Option<&str>) -> Violation {
+    panic.map_or_else(|| violation.clone(), |panic| panic::as_error(violation, panic, trace))
 }
 
 /// Adds the drawings and the page to an [undrawn result](undrawn_result). `panic` describes the run's panic.
@@ -292,42 +314,45 @@ fn with_drawings(
     failure: &Failure,
     panic: Option<&str>,
 ) -> CheckReport {
-    let screen = screen(violation, &failure.trace, result.promise());
+    let trace = &failure.trace;
+    let readable = for_people(violation, trace, panic);
+    let shown = if context.medium.width.is_some() { &readable } else { violation };
+    let screen = screen(violation, trace, result.promise());
     let example = result.counterexample.as_mut().expect("a failure has a story");
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
     let mut diagrams = diagrams(context, violation, failure, width);
+    *example = Counterexample {
+        schedule: std::mem::take(&mut example.schedule),
+        entries_before: example.entries_before,
+        diagram: diagrams.remove(0),
+        intervals: shown.intervals.as_ref().map(|intervals| intervals.drawn(width)),
+        ..in_words(context, shown)
+    };
     if context.medium.width.is_some() {
-        let (below, held) = ending(violation, &failure.trace, panic, width);
-        // The command puts a blank line before a diagram.
-        let after =
-            |diagram: &Text| below.lines.iter().skip(usize::from(diagram.is_empty())).cloned().collect::<Vec<_>>();
-        diagrams.iter_mut().for_each(|diagram| diagram.lines.extend(after(diagram)));
-        example.screen = Screen { shorter_diagrams: diagrams.split_off(1), held, ..screen };
+        example.screen = Screen { shorter_diagrams: diagrams, held: states(violation, trace, width), ..screen };
     }
-    example.diagram = diagrams.remove(0);
-    example.intervals = violation.intervals.as_ref().map(|intervals| intervals.drawn(width));
-    with_page(result, context, (&failure.trace, violation), None)
+    with_page(result, context, (trace, &readable), None)
 }
 
 /// The result with the story of its short run in place of its own. Its verdict and its token stay.
 pub(crate) fn with_short_story(result: CheckResult, context: &Context, short: &ShortRun) -> CheckReport {
     let Breach { violation, trace, panic, .. } = &short.breach;
-    let judged = result.promise().to_owned();
+    let readable = for_people(violation, trace, panic.as_ref().map(Panic::describe).as_deref());
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
-    let steps = |width| {
-        let mut steps = short.diagram(width).text;
-        steps.lines.extend(panic.iter().flat_map(|panic| source_line::of(&panic.describe(), width).lines));
-        steps
+    let steps = short.diagram(width);
+    let mut example = Counterexample {
+        schedule: [steps.title].into_iter().chain(short.hidden_faults()).collect(),
+        diagram: steps.text,
+        intervals: readable.intervals.as_ref().map(|intervals| intervals.drawn(width)),
+        screen: Screen { held: steps.state, ..screen(violation, trace, result.promise()) },
+        ..in_words(context, &readable)
     };
-    let counterexample = Counterexample {
-        schedule: short.hidden_faults(),
-        diagram: steps(width),
-        intervals: violation.intervals.as_ref().map(|intervals| intervals.drawn(width)),
-        screen: screen(violation, trace, &judged),
-        ..in_words(context, violation)
-    };
-    let result = CheckResult { counterexample: Some(counterexample), page: None, ..result };
-    with_page(result, context, (trace, violation), Some(&steps(DRAWING_WIDTH)))
+    if context.medium.width.is_none() && !example.screen.held.is_empty() {
+        example.diagram.line();
+        example.diagram.lines.append(&mut example.screen.held.lines);
+    }
+    let result = CheckResult { counterexample: Some(example), page: None, ..result };
+    with_page(result, context, (trace, &readable), Some(&short.diagram(DRAWING_WIDTH).text))
 }
 
 /// Keeps the page of a result, if pages are kept. `steps` is the diagram of a short run.
@@ -359,9 +384,9 @@ fn save_story(
             CheckStatus::Panicked => "panicked",
             _ => "undecided",
         },
-        happened: if example.happened.is_empty() { &result.message } else { &example.happened },
-        expected: &example.expected,
-        actual: &example.actual,
+        happened: if violation.happened.is_empty() { &result.message } else { &violation.happened },
+        expected: &violation.expected,
+        actual: &violation.actual,
         schedule: &example.schedule,
         entries_before: example.entries_before,
         replay: &replay,
@@ -388,13 +413,19 @@ pub(crate) fn with_replay_command(result: &CheckResult, printed: &str, command: 
         text += &format!("{}\n", report::UNDECIDED);
     }
     if let Some(story) = &result.counterexample {
-        if !(is_project && story.expected.is_empty()) {
+        if !story.expected.is_empty() {
             text += &format!("\nexpected: {}\nactual:   {}\n", story.expected, story.actual);
         }
+        // A panic has its source line in place of the clients' operations, and that belongs below its message.
+        let (source, operations) = match result.status {
+            CheckStatus::Panicked => (story.intervals.as_ref(), None),
+            _ => (None, story.intervals.as_ref()),
+        };
+        text.extend(source.map(|source| format!("{}\n", source.to_plain())));
         if !story.schedule.is_empty() {
-            text += &format!("\nWhat it takes:\n  {}\n", story.schedule.join("\n").replace('\n', "\n  "));
+            text += &format!("\nGiven:\n  {}\n", story.schedule.join("\n").replace('\n', "\n  "));
         }
-        let drawn = story.intervals.iter().chain([&story.diagram]);
+        let drawn = operations.into_iter().chain([&story.diagram]);
         drawn.for_each(|drawing| text += &format!("\n{}\n", drawing.to_plain()));
     }
     if !printed.is_empty() {

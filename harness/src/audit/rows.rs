@@ -13,7 +13,10 @@ use super::story::{AuditResult, Story};
 
 pub(super) fn check(story: &Story) -> AuditResult {
     let Some(last) = story.last_event() else { return Ok(()) };
-    check_short_run(story, last)?;
+    // A loop is drawn once, however short the run is.
+    if story.drawings.iter().all(|drawing| drawing.claims.is_empty()) {
+        check_short_run(story, last)?;
+    }
     if story.drawings.iter().any(|drawing| drawing.prefers_idle_rows) {
         return Err("a row without an effect is drawn, while rows with one are folded".to_owned());
     }
@@ -38,6 +41,9 @@ fn check_short_run(story: &Story, last: EventId) -> AuditResult {
 
 fn is_true(claim: &Claim, trace: &Trace, arrived: &BTreeSet<MessageId>) -> AuditResult {
     match claim {
+        Claim::Repeats { during_us, .. } if during_us.start() >= during_us.end() => {
+            Err(format!("a row says that something repeats, and no time passes at {} ms", during_us.start() / 1_000))
+        }
         Claim::Repeats { lane, during_us, max_gap_us } => {
             let own = trace.events.iter().filter(|event| event.lane == *lane && during_us.contains(&event.at_us));
             let actions = own.filter(|event| matches!(event.kind, Kind::Send { .. } | Kind::Note { .. }));

@@ -11,7 +11,7 @@ pub(super) struct Story<'a> {
     pub violation: &'a Violation,
     /// The sentence above the story; `None` for a panic, which breaks none in particular.
     pub title: Option<String>,
-    /// The list under "what it takes".
+    /// The list under "given".
     pub steps: &'a [String],
     pub trace: &'a Trace,
     /// The diagram of the JSON, and those for a screen.

@@ -1,32 +1,37 @@
 //! Other forms of the run that a token stands for: its [short run](crate::short_run), and its events if it passes.
 
 use explore::{Detail, Finding, RunId, RunProgress, Token};
-use report::CheckResult;
+use report::{CheckResult, CheckStatus};
 use sim::{EventId, Trace, inspect};
 
 use crate::exercise::Exercise;
 use crate::short_run::script::Breach;
-use crate::short_run::{Ending, Failed, ShortRun, pauses};
+use crate::short_run::{Ending, Failed, ShortRun, Stages, pauses};
 use crate::tell::{self, Medium};
 use crate::{play, remote};
 
 impl Exercise {
-    /// Whether a broken invariant or a panic may be told by a short run. Nodes in other processes would make that too slow.
-    pub(crate) fn has_short_runs(&self) -> bool {
-        !remote::is_remote() && self.playable.as_ref().is_some_and(|playable| playable.short_runs().is_some())
+    /// Whether a failure with this status may be told by a short run. Nodes in other processes would make that too slow.
+    pub(crate) fn has_short_runs(&self, status: CheckStatus) -> bool {
+        self.playable.as_ref().filter(|_| !remote::is_remote()).is_some_and(|playable| match status {
+            CheckStatus::Violated => playable.short_runs().is_some(),
+            status => status == CheckStatus::Panicked,
+        })
     }
 
     /// The short run of a failure, if it has one. A play has none: it is told as its player has made it.
     pub(crate) fn short_run(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Option<ShortRun> {
-        let playable = self.playable.as_ref().filter(|_| self.has_short_runs() && !play::is_play(token))?;
-        let (stages, sizes) = playable.short_runs()?;
+        let playable = self.playable.as_ref().filter(|_| !remote::is_remote() && !play::is_play(token))?;
+        let (stages, sizes) = playable.short_runs().unwrap_or((Stages::new(&[]), &[]));
         let promise = self.check(&token.check)?;
         // The calls of the whole run are recorded, whatever the event is.
         let replay =
             || inspect::near(EventId(0), || promise.replay(self, token, &mut |_| on_progress(RunProgress::Aside)));
         let finding = inspect::redirected(|_| {}, replay).ok()?;
         let (ending, failure) = match &finding {
-            Finding::Broken(violation, failure) => (Ending::Broken(violation), failure),
+            Finding::Broken(violation, failure) if playable.short_runs().is_some() => {
+                (Ending::Broken(violation), failure)
+            }
             Finding::Panicked(panic, failure) => (Ending::Panicked(panic), failure),
             _ => return None,
         };
@@ -49,7 +54,8 @@ impl Exercise {
         medium: Medium,
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> Option<CheckResult> {
-        let short = self.short_run(&result.replay.as_ref()?.parse().ok()?, on_progress)?;
+        let token = result.replay.as_ref().filter(|_| self.has_short_runs(result.status))?;
+        let short = self.short_run(&token.parse().ok()?, on_progress)?;
         let context = tell::Context { chapter: self.chapter, exercise: self.id, whole: false, medium };
         Some(tell::with_short_story(result.clone(), &context, &short).result)
     }

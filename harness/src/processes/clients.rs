@@ -1,5 +1,6 @@
 //! The world of most exercises with nodes: clients ask at given times, things go wrong, and everything is recorded.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use explore::{Lowered, Resolved, Verdict, Violation};
@@ -84,15 +85,12 @@ impl<X: Workload> Cluster for Clients<X> {
     }
 
     fn resolved(&self, entry: &Entry<X::Ask>, trace: &Trace) -> Option<Resolved> {
-        super::steps::resolved(entry, trace).or_else(|| {
-            let Entry::Ask { node, ask, at_ms } = entry else { return None };
-            let text = Entry::Ask { node: *node, ask: X::reworded(ask)?, at_ms: *at_ms }.to_string();
-            Some(Resolved::Fired { at_ms: *at_ms, text, is_ignored: false })
-        })
+        super::steps::resolved(entry, trace, X::reworded)
     }
 
     fn implied_faults(&self, entries: &[Entry<X::Ask>], trace: &Trace) -> Vec<(u64, String)> {
-        super::steps::implied_faults(entries, trace)
+        [super::steps::implied_faults(entries, trace), super::steps::postponed_requests(entries, trace, X::reworded)]
+            .concat()
     }
 
     fn late_copy_prefix(&self) -> Option<&'static str> {
@@ -131,6 +129,8 @@ pub(crate) struct Recorder<X: Workload> {
     view_facts: Vec<Option<usize>>,
     /// For each request that the world was given, the index of its fact. Meaningless once the request was refused.
     request_facts: Vec<usize>,
+    /// The indices of the entries that have made their first request, if the run is told.
+    begun: BTreeSet<u64>,
     /// The indices of the steps that wait.
     waiting: Vec<u64>,
     /// How many messages had arrived anywhere when the last handler ended.
@@ -177,6 +177,7 @@ impl<X: Workload> Recorder<X> {
             history,
             view_facts,
             request_facts: Vec::new(),
+            begun: BTreeSet::new(),
             waiting: Vec::new(),
             delivered: 0,
             sent,
@@ -309,7 +310,14 @@ impl<X: Workload> Recorder<X> {
     /// Carries out the entry with this index, whose time has come.
     fn step(&mut self, index: u64, schedule: &Schedule<X>, event: EventId, world: &mut World<X>) {
         let aimed @ Aimed { at_ms, who, act } = match &schedule.entries[index as usize] {
-            Entry::Ask { node, ask, .. } => return self.ask(index, (*node, ask), event, world),
+            entry @ Entry::Ask { node, ask, .. } => {
+                let requests = self.request_facts.len();
+                self.ask(index, (*node, ask), event, world);
+                if self.history.is_told && self.request_facts.len() > requests && self.begun.insert(index) {
+                    world.record_aimed_request(entry.source_of_requests(), *node);
+                }
+                return;
+            }
             Entry::Aimed(aimed) => aimed,
             Entry::Fault(_) => unreachable!("faults wake nobody"),
         };

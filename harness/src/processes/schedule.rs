@@ -80,6 +80,11 @@ impl<A: fmt::Display> Entry<A> {
         if let Entry::Ask { node, ask, .. } = self { format!("{node} {ask}") } else { self.to_string() }
     }
 
+    /// What the trace knows the requests of this entry by. Equal entries have the same.
+    pub(super) fn source_of_requests(&self) -> sim::fault_log::Source {
+        sim::fault_log::Source::Aimed(explore::data::digest(&self.to_string()))
+    }
+
     /// How many crashes the entry can cause among this many nodes.
     pub(super) fn crashes(&self, nodes: usize) -> u64 {
         match self {

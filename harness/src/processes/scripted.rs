@@ -64,7 +64,9 @@ impl<X: Workload> Scripted<'_, X> {
             (Goal::Breach(_), Some(_)) | (Goal::PanicLike(_) | Goal::AnyPanic, None) => false,
         };
         let history = finish(recorder.filter(|_| is_as_wanted && world.stopped().is_none())?, &world);
-        if !may_lose && world.has_lost_a_message() || !X::allows_short_run(&history, script.stage) {
+        // An early stage may excuse a broken promise, but never a panic.
+        let stage = if panic.is_some() { usize::MAX } else { script.stage };
+        if !may_lose && world.has_lost_a_message() || !X::allows_short_run(&history, stage) {
             return None;
         }
         let now_us = world.now_us();

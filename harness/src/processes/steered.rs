@@ -267,18 +267,11 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
     }
 
     fn run_script(&self, script: &Script, detail: Detail) -> Option<Breach> {
-        // An exercise without short runs does not compile the code for them.
-        if const { X::SHORT_RUNS.is_none() } {
-            return None;
-        }
         let Steerable { clients, playground, .. } = self.of;
         Scripted { clients, playground, schedule: &self.schedule }.run(script, detail)
     }
 
     fn item_like(&self, earlier: &[Move], node: NodeId, request: &[u8]) -> Option<u32> {
-        if const { X::SHORT_RUNS.is_none() } {
-            return None;
-        }
         let wanted = X::Input::from_bytes(request)?.to_string();
         let history = History::new(self.schedule.setup.clone());
         let text = |(_, ask): (_, X::Ask)| match X::step(&ask, node, &history) {

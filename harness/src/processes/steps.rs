@@ -3,6 +3,7 @@
 //! An *aimed* entry names its node by a role, such as the leader. A *quiet* trace keeps no events, because its run will
 //! not be reported.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use explore::Resolved;
@@ -19,17 +20,29 @@ use crate::tell::late_copies;
 /// If an aimed entry has asked more nodes than this in turn, their order is left out.
 const MAX_TURNS: usize = 3;
 
-/// The actual effect of an entry of the schedule. A request that has reached the node that it names stays as it is,
-/// and so does everything in a quiet trace.
-pub(super) fn resolved<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Option<Resolved> {
+/// [Other words](super::Workload::reworded) for a request, if it has any.
+type Reword<A> = fn(&A) -> Option<String>;
+
+fn in_words<A: fmt::Display>(ask: &A, reword: Reword<A>) -> String {
+    reword(ask).unwrap_or_else(|| ask.to_string())
+}
+
+/// The actual effect of an entry of the schedule. Everything in a quiet trace stays as it is.
+///
+/// Shrinking goes by the time at which a request is due. So one that was [postponed](postponed_requests) has no line here.
+pub(super) fn resolved<A: fmt::Display>(entry: &Entry<A>, trace: &Trace, reword: Reword<A>) -> Option<Resolved> {
     match *entry {
         _ if trace.is_quiet() => return None,
-        Entry::Ask { node, at_ms, .. } if trace.faults.missed_requests.contains(&(at_ms, node)) => {
-            let text = format!("{node} is down, and misses this request: {entry}");
-            return Some(Resolved::Fired { at_ms, text, is_ignored: true });
+        Entry::Ask { node, ref ask, at_ms } => {
+            let text = Entry::Ask { node, ask: in_words(ask, reword), at_ms }.to_string();
+            let is_ignored = trace.faults.missed_requests.contains(&(at_ms, node));
+            let text = if is_ignored { format!("{node} is down, and misses this request: {text}") } else { text };
+            let text = if postponed_ms(entry, trace).is_some() { String::new() } else { text };
+            return Some(Resolved::Fired { at_ms, text, is_ignored });
         }
-        Entry::Ask { .. } => return None,
-        Entry::Aimed(ref aimed @ Aimed { act: Act::Ask { .. }, .. }) => return aimed_requests(aimed, trace),
+        Entry::Aimed(ref aimed @ Aimed { act: Act::Ask { ref ask, times, every_ms }, .. }) => {
+            return Some(aimed_requests(aimed, &Act::Ask { ask: in_words(ask, reword), times, every_ms }, trace));
+        }
         Entry::Aimed(_) | Entry::Fault(_) => {}
     }
     let effects: Vec<&FaultEffect> = happened(trace).filter(|effect| comes_from(effect, entry)).collect();
@@ -42,14 +55,46 @@ pub(super) fn resolved<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Opti
     Some(Resolved::Fired { at_ms: start_ms(first, trace), text, is_ignored: effects.iter().all(|it| it.is_idle()) })
 }
 
-/// The requests of an entry that names a role, with the nodes that had this role.
-fn aimed_requests<A: fmt::Display>(aimed: &Aimed<A>, trace: &Trace) -> Option<Resolved> {
-    let Aimed { who: who @ (Who::Leader | Who::Follower | Who::Anybody(_)), act, .. } = aimed else { return None };
+/// The requests of an aimed entry. If it names a role, the nodes that had this role are added.
+fn aimed_requests<A: fmt::Display>(aimed: &Aimed<A>, act: &Act<String>, trace: &Trace) -> Resolved {
+    let Aimed { at_ms, who, .. } = *aimed;
     let source = aimed.source_of_requests();
     let requests = trace.faults.aimed_requests.iter().filter(|request| request.source == source);
-    let at_ms = requests.clone().next()?.at_us / 1_000;
+    let is_role = matches!(who, Who::Leader | Who::Follower | Who::Anybody(_));
+    let Some(first) = requests.clone().next().filter(|_| is_role) else {
+        return Resolved::Fired { at_ms, text: format!("at {at_ms} ms {who} {act}"), is_ignored: false };
+    };
+    let at_ms = first.at_us / 1_000;
     let nodes = in_turn(requests.map(|request| request.node).collect());
-    Some(Resolved::Fired { at_ms, text: format!("at {at_ms} ms {who} ({nodes}) {act}"), is_ignored: false })
+    Resolved::Fired { at_ms, text: format!("at {at_ms} ms {who} ({nodes}) {act}"), is_ignored: false }
+}
+
+/// When this request and those equal to it were made, if one had to wait for its client.
+fn postponed_ms<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Option<Vec<u64>> {
+    let Entry::Ask { node, at_ms, .. } = *entry else { return None };
+    let source = entry.source_of_requests();
+    let made = trace.faults.aimed_requests.iter().filter(|request| request.source == source);
+    let times_ms = Vec::from_iter(made.map(|request| request.at_us / 1_000));
+    let is_missed = trace.faults.missed_requests.contains(&(at_ms, node));
+    (!is_missed && times_ms.iter().any(|made_ms| *made_ms != at_ms)).then_some(times_ms)
+}
+
+/// The lines of the requests that had to wait for their client, with the times at which they were made.
+pub(super) fn postponed_requests<A: fmt::Display>(
+    entries: &[Entry<A>],
+    trace: &Trace,
+    reword: Reword<A>,
+) -> Vec<(u64, String)> {
+    let mut listed = BTreeSet::new();
+    let mut lines = Vec::new();
+    for entry in entries {
+        let (Entry::Ask { node, ask, .. }, Some(times_ms)) = (entry, postponed_ms(entry, trace)) else { continue };
+        if listed.insert(entry.to_string()) {
+            let line = |at_ms| (at_ms, Entry::Ask { node: *node, ask: in_words(ask, reword), at_ms }.to_string());
+            lines.extend(times_ms.into_iter().map(line));
+        }
+    }
+    lines
 }
 
 /// `n1`, `n1, then n3`, or `n1, n2 and n3 by turns`.

@@ -3,8 +3,8 @@
 //!
 //! Shrinking a schedule leaves few faults, but still hundreds of events. Here the run is taken as a list of
 //! [calls](sim::calls) of handlers, and those are left out. A message that is left out is still on its way, and all
-//! nodes share one clock. An exercise asks for this with
-//! [`SHORT_RUNS`](crate::processes::Workload::SHORT_RUNS).
+//! nodes share one clock. A panic is shortened in every exercise with nodes. For broken
+//! invariants, an exercise asks for it with [`SHORT_RUNS`](crate::processes::Workload::SHORT_RUNS).
 //!
 //! - `stages`: the stage of a check.
 //! - `script`: such a list; `shrink`: makes it shorter, with `edits`.
@@ -22,7 +22,7 @@
 //!   `.with_promise_from(name, stage)` lets an invariant judge stages before that of its check; up to eight invariants
 //!   can have that.
 //! - `allows_short_run`: Refuses runs that a stage rules out. A short run may lose or delay any message as far as the
-//!   playground allows, and leave out any request. `step` is not asked.
+//!   playground allows, and leave out any request. `step` is not asked. A panic is held to the rules of the last stage.
 //! - `renumber`: Gives the requests smaller numbers, most often with `short_run::lower`.
 //! - `FEWER_NODES`: The smaller clusters that are tried.
 //!
@@ -47,8 +47,8 @@
 //!   its answer.
 //!
 //! The steps name the crashes, delays and duplicates. A pause is no step, but a timer that is overdue. So the run is
-//! made again with each node's timers on time, and a node without whose pause it passes is listed under "what it
-//! takes". `prove` checks that no other pause is needed. Where the contract lets timers fire at any time, as Raft's
+//! made again with each node's timers on time, and a node without whose pause it passes is listed under
+//! "given". `prove` checks that no other pause is needed. Where the contract lets timers fire at any time, as Raft's
 //! does, a late timer is no fault and is not listed.
 //!
 //! The steps leave out two things. One is a write of a node that does not crash later, if the step shows a change of

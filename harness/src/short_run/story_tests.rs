@@ -130,7 +130,6 @@ fn story<const IS_PAUSED: bool>() -> (CheckStatus, Counterexample) {
 fn a_panic_has_a_short_run_that_ends_with_the_state_before_its_handler() {
     let (status, story) = story::<false>();
     let expected = "\
-each of these steps is needed, and no other message arrives
 step  n1
    1  ●  n1: 1
       │    lease: None → Some(100)
@@ -139,16 +138,16 @@ step  n1
    3  ●  n1: timer Finish, at 50 ms
       ●    your code panics, at 50 ms ◀
 
-what n1 held before that handler
-  lease: None
-  as at its start: heard: 0";
+state of n1 before this handler: lease: None (since step 2); no timer is set;
+  never changed — heard: 0";
     assert_eq!((status, story.diagram.to_plain().trim_end()), (CheckStatus::Panicked, expected));
-    assert!(story.schedule.is_empty() && story.happened.contains("unwrap") && !story.actual.contains("unwrap"));
+    assert_eq!(story.schedule, ["all 3 steps are needed, and no other message arrives"]);
+    assert!(story.happened.starts_with("Panic in n1's on_timer: called `Option::unwrap()`") && story.actual.is_empty());
 }
 
 #[test]
 fn a_pause_is_named_if_the_run_needs_it() {
     let (status, story) = story::<true>();
     assert_eq!(status, CheckStatus::Violated);
-    assert_eq!(story.schedule, ["n1 is paused from 350 ms to 520 ms, so its timer Finish is late"]);
+    assert_eq!(story.schedule[1..], ["n1 is paused from 350 ms to 520 ms, so its timer Finish is late"]);
 }

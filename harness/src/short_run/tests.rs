@@ -193,14 +193,13 @@ fn timers(short: &ShortRun) -> usize {
 #[test]
 fn the_story_has_only_the_steps_that_are_needed_with_fewer_nodes_and_smaller_numbers() {
     let expected = "\
-each of these steps is needed, and no other message arrives
 step  n1 n2 n3
    1  ●  │  │  n1: stands with number 1
       │  │  │    vote: None → Some(n1); votes: {} → {n1}
-   2  ├─▶│  │  n2 gets Ask from n1
+   2  ├─▶│  │  n2 gets Ask
       │  │  │    vote: None → Some(n1)
       │  │  │    disk: vote = n1 (not synced)
-   3  │◀─┤  │  n1 gets Vote from n2
+   3  │◀─┤  │  n1 gets Vote
       │  │  │    votes: {n1} → {n1, n2}
       ●  │  │    wins
    4  │  ╳  │  n2: crashes, 1 unsynced write is lost: vote
@@ -208,15 +207,14 @@ step  n1 n2 n3
       │  │  │    vote: Some(n1) → None
    6  │  │  ●  n3: stands with number 2
       │  │  │    vote: None → Some(n3); votes: {} → {n3}
-   7  │  │◀─┤  n2 gets Ask from n3
+   7  │  │◀─┤  n2 gets Ask
       │  │  │    vote: None → Some(n3)
-   8  │  ├─▶│  n3 gets Vote from n2
+   8  │  ├─▶│  n3 gets Vote
       │  │  │    votes: {n3} → {n2, n3}
-      │  │  ●    wins, at 5 ms ◀
-
-what n3 holds then
-  vote: Some(n3); votes: {n2, n3}";
-    assert_eq!(short_run(&exercise::<false>()).unwrap().diagram(78).text.to_plain().trim_end(), expected);
+      │  │  ●    wins, at 5 ms ◀";
+    let diagram = short_run(&exercise::<false>()).unwrap().diagram(78);
+    assert_eq!(diagram.text.to_plain().trim_end(), expected);
+    assert!(diagram.state.to_plain().starts_with("state of n3: vote: Some(n3) (since step 6); votes: {n2, n3};"));
 }
 
 #[test]
@@ -313,7 +311,7 @@ fn a_test_with_faults_tells_the_short_run_unless_it_asks_for_the_whole() {
         *panic.downcast::<String>().unwrap()
     };
     let short = story(Sim::new(exercise::<false>(), 3));
-    assert!(short.contains("each of these steps is needed") && !short.contains("Heartbeat"), "{short}");
+    assert!(short.contains("all 8 steps are needed") && !short.contains("Heartbeat"), "{short}");
     assert!(story(Sim::new(exercise::<false>(), 3).with_whole_story()).contains("Heartbeat"));
 }
 

@@ -21,7 +21,7 @@ use crate::exercise::Exercise;
 use crate::panics::Panic;
 use crate::processes::play_bounds::Excess;
 use crate::processes::{self, NEVER_MS, Scripted, Steerable, Workload};
-use crate::short_run::{Ending, Failed, ShortRun};
+use crate::short_run::{Ending, Failed, ShortRun, Stages};
 use crate::tell::{self, CheckRun, Medium};
 
 const BY_HAND: &str =
@@ -351,14 +351,14 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             _ => return None,
         };
         let is_own = self.script.invariants.iter().any(|(name, _)| Some(*name) == broken);
-        if const { X::SHORT_RUNS.is_none() } || self.has_whole_story || is_own {
+        if self.has_whole_story || is_own {
             return None;
         }
+        let stages = X::SHORT_RUNS.or(matches!(ending, Ending::Panicked(_)).then_some(Stages::new(&[])))?;
         // Only `assert_as_in_check` names a promise of the exercise.
         let promise = Some(promise).filter(|name| tests.iter().any(|test| test.name == *name));
         let invariants = playground.promises.iter().map(|(name, _)| *name).collect();
-        let failed =
-            Failed { ending, trace: &trial.trace, stages: X::SHORT_RUNS?, invariants, check: promise, promise };
+        let failed = Failed { ending, trace: &trial.trace, stages, invariants, check: promise, promise };
         let scripted = Scripted { clients, playground, schedule: &self.script.schedule };
         let shrink = || ShortRun::of(failed, &[], &mut |script, detail| scripted.run(script, detail), &mut |_| {});
         sim::inspect::redirected(|_| {}, shrink)

@@ -262,7 +262,7 @@ fn an_invariant_ends_the_test_at_the_handler_that_violates_it() {
 #[test]
 fn a_panic_of_a_node_and_a_wait_in_vain_have_a_story() {
     let story = failure(|| sim::<true>().request(n(1), 0));
-    assert!(story.contains("your code panicked: `nothing to count`") && story.contains("What it takes"), "{story}");
+    assert!(story.contains("Panic in n1's on_input: nothing to count\n  --> ") && story.contains("Given"), "{story}");
     let story = failure(|| sim::<true>().run_until(|nodes| nodes.is_empty()));
     assert!(story.contains("the condition holds within 10000 ms") && story.contains("stops waiting"), "{story}");
 }
@@ -319,7 +319,7 @@ fn with_many_seeds_a_failure_is_found_and_shrunk() {
     }
     test::<true>();
     let story = failure(test::<false>);
-    let steps = story.lines().skip_while(|line| *line != "What it takes:").skip(1).take_while(|line| !line.is_empty());
+    let steps = story.lines().skip_while(|line| *line != "Given:").skip(1).take_while(|line| !line.is_empty());
     let steps: Vec<&str> = steps.collect();
     assert!(
         matches!(steps[..], [_, crash, restart] if crash.contains("crashes") && restart.contains("restarts")),

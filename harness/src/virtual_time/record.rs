@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::future::pending;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use explore::{Evidence, Violation};
@@ -73,11 +73,25 @@ impl Drop for Waiting {
     }
 }
 
+/// The run that was begun last, on any thread.
+static CURRENT: Mutex<Weak<Shared>> = Mutex::new(Weak::new());
+
+/// Shows the trace of the current run to another thread, without waiting. This is only for a program that makes one run at
+/// a time.
+pub(crate) fn peek_at_current_trace(look: impl FnOnce(&Trace)) {
+    let Some(shared) = CURRENT.try_lock().ok().and_then(|current| current.upgrade()) else { return };
+    if let Ok(record) = shared.record.try_lock() {
+        look(&record.trace);
+    }
+}
+
 impl AsyncRun {
     pub(crate) fn new(trace: Trace) -> Self {
         let record = Mutex::new(Record { trace, ..Record::default() });
         let shared = Shared { origin: Instant::now(), stopped: Notify::new(), record, kept: Mutex::default() };
-        AsyncRun { shared: Arc::new(shared) }
+        let shared = Arc::new(shared);
+        *CURRENT.lock().unwrap_or_else(PoisonError::into_inner) = Arc::downgrade(&shared);
+        AsyncRun { shared }
     }
 
     /// Keeps an object of the code under test until the run is over, and returns it. Otherwise the end of the script

@@ -270,6 +270,8 @@ impl<'w> State<'w> {
             _ => 0,
         };
         let (status, message) = cause::explain(&end, &run.last_output, &job.budget, between);
+        let place = report::terminal::sanitize(&run.stalled);
+        let message = if end == End::Hang && !place.is_empty() { format!("{message}\n\n{place}") } else { message };
         let mut result = CheckResult::new(name, status, message);
         if let Some(current) = run.current.filter(|current| !current.finished) {
             result.millis = millis(current.began);

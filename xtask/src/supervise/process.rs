@@ -61,6 +61,8 @@ pub(super) struct Run {
     prefix: Vec<u8>,
     /// The beginning of a line whose end has not come.
     partial: Vec<u8>,
+    /// Where the code under test was when it last fell silent, unless it has gone on since.
+    pub stalled: String,
     /// Bytes in whole lines printed during the current check.
     printed_bytes: u64,
     output_bytes: u64,
@@ -123,6 +125,7 @@ impl Run {
             in_all: time.map(|time| (OwnTime::in_all(child.id()), time)),
             sleep: waiter.most_sleep().map(|most| (OwnTime::of(child.id()), most)),
             _stdin: child.stdin(),
+            stalled: String::new(),
             child,
             chunks,
             decoder: Decoder::new(&nonce),
@@ -284,6 +287,7 @@ impl Run {
                 }
             }
             OptionalFrame::Warned(text) => drop(state.outcome.warnings.insert(text)),
+            OptionalFrame::Stalled(place) => self.stalled = place,
             OptionalFrame::Advanced(advance) => self.advanced(SlowRun(advance), state),
             _ => {}
         }
@@ -320,6 +324,7 @@ impl Run {
             self.pace = None;
         }
         self.heartbeat_at = self.own_time.spent();
+        self.stalled.clear();
         match frame {
             Frame::Heartbeat => {}
             Frame::Hello { misbuilt } => {

@@ -11,7 +11,7 @@ use sim::{Fault, NodeId, Span, When};
 
 use super::adder::{AFTER_AN_OUTPUT, Adding, BEFORE_ANY_OUTPUT, LIE, POSTPONED, Sum, THRICE, play, run_requests};
 use crate::async_run::Played;
-use crate::processes::steps::{implied_faults, resolved};
+use crate::processes::steps::{implied_faults, postponed_requests, resolved};
 use crate::processes::{Act, Aimed, Clients, Cluster, Entry, Fact, History, Loss, TimedFact, Who};
 use crate::simulation::n;
 
@@ -214,7 +214,7 @@ fn a_story_lists_each_fault_as_it_has_happened() {
     };
     let [paused, crashed] =
         ["n1 is paused from 15 ms to 25 ms (n1 is the leader)", "n1 crashes at 40 ms and never restarts"];
-    assert_eq!(Vec::from_iter(entries.iter().map(text)), [paused, "None", "Some(NeverFired)", crashed]);
+    assert_eq!(Vec::from_iter(entries.iter().map(text)), [paused, "n1 adds 1 at 10 ms", "Some(NeverFired)", crashed]);
     assert_eq!(Cluster::implied_faults(&world, &entries, &trace), []);
     assert_eq!(Cluster::implied_faults(&world, &entries[..3], &trace), [(40, crashed.to_owned())]);
 }
@@ -226,10 +226,23 @@ fn a_request_to_the_leader_is_listed_with_its_node_and_its_real_time() {
     let entries = vec![aimed.clone(), Entry::Ask { node: n(2), ask: Sum(1), at_ms: 33 }];
     let trace = play(entries.clone()).judge(|_, _| Ok(())).trace;
     let text = "at 38 ms the leader (n2) adds 4".to_owned();
-    assert_eq!(resolved(&aimed, &trace), Some(Resolved::Fired { at_ms: 38, text, is_ignored: false }));
+    assert_eq!(resolved(&aimed, &trace, |_| None), Some(Resolved::Fired { at_ms: 38, text, is_ignored: false }));
     // After the violation, the request must look to the shrinker as it does in the schedule.
     let trace = play(entries).judge(|_, _| Err(Violation::default().at(sim::EventId(0)))).trace;
-    assert_eq!(resolved(&aimed, &trace), None);
+    let text = "at 10 ms the leader adds 4".to_owned();
+    assert_eq!(resolved(&aimed, &trace, |_| None), Some(Resolved::Fired { at_ms: 10, text, is_ignored: false }));
+}
+
+#[test]
+fn a_request_that_had_to_wait_is_listed_once_with_the_time_at_which_it_was_made() {
+    let ask = |sum, at_ms| Entry::Ask { node: n(1), ask: Sum(sum), at_ms };
+    let entries = vec![ask(AFTER_AN_OUTPUT, 10), ask(1, 40)];
+    let trace = play(entries.clone()).judge(|_, _| Ok(())).trace;
+    let reword = |_: &Sum| Some("is asked".to_owned());
+    let lines = [(10, ""), (40, "n1 is asked at 40 ms")];
+    let lines = lines.map(|(at_ms, text)| Some(Resolved::Fired { at_ms, text: text.to_owned(), is_ignored: false }));
+    assert_eq!([0, 1].map(|index| resolved(&entries[index], &trace, reword)), lines);
+    assert_eq!(postponed_requests(&entries, &trace, reword), [(45, "n1 is asked at 45 ms".to_owned())]);
 }
 
 #[test]
@@ -237,7 +250,8 @@ fn faults_that_differ_only_in_their_links_share_a_line() {
     let narrow = |node| Entry::Fault(Fault::Narrow { node: n(node), bytes_per_s: 5, span: Span::new(10, 20) });
     let entries = vec![narrow(1), narrow(2)];
     let trace = play(entries.clone()).judge(|_, _| Ok(())).trace;
-    let has_no_line = |entry| matches!(resolved(entry, &trace), Some(Resolved::Fired { text, .. }) if text.is_empty());
+    let has_no_line =
+        |entry| matches!(resolved(entry, &trace, |_| None), Some(Resolved::Fired { text, .. }) if text.is_empty());
     assert!(entries.iter().all(has_no_line));
     let line = "each of n1 and n2 can send only 5 bytes a second over each link from 10 ms to 20 ms";
     assert_eq!(implied_faults(&entries, &trace), [(10, line.to_owned())]);

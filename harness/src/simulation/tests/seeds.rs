@@ -33,7 +33,7 @@ impl<const IS_HASTY: bool> Process for Teller<IS_HASTY> {
 }
 
 fn steps(story: &str) -> Vec<&str> {
-    story.lines().skip_while(|line| *line != "What it takes:").skip(1).take_while(|line| !line.is_empty()).collect()
+    story.lines().skip_while(|line| *line != "Given:").skip(1).take_while(|line| !line.is_empty()).collect()
 }
 
 #[test]

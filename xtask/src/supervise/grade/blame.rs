@@ -25,8 +25,12 @@ pub(crate) fn name_both_layers(layers: &Layers, check: &mut CheckResult) {
             check.message.trim_end_matches('.')
         ),
     };
-    if let Some(example) = check.counterexample.as_mut().filter(|example| example.happened == check.message) {
-        example.happened.clone_from(&told);
+    match &mut check.counterexample {
+        Some(example) if example.happened == check.message => example.happened.clone_from(&told),
+        Some(example) if check.status == CheckStatus::Panicked => {
+            example.happened += &format!("\nThe cause is {either}.")
+        }
+        _ => {}
     }
     check.message = told;
 }

@@ -253,7 +253,7 @@ fn double_update() {
 }
 
 #[test]
-#[should_panic(expected = "no order of the operations explains that")]
+#[should_panic(expected = "no valid order of the operations gives that result")]
 fn a_middle_server_that_answers_reads_is_found() {
     middle_answers_reads().check();
 }
@@ -285,7 +285,7 @@ fn the_corrected_chain_can_be_read_during_a_repair() {
 
 /// `check()` misses this bug with the default settings, so a script shows that it does harm.
 #[test]
-#[should_panic(expected = "no order of the operations explains that")]
+#[should_panic(expected = "no valid order of the operations gives that result")]
 fn a_script_finds_resent_updates_that_apply_twice() {
     resent_updates_apply_twice().script().check_seeds(10, read_during_the_repair);
 }

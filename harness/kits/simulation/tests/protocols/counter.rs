@@ -80,7 +80,7 @@ fn clients_that_retry_get_past_lost_messages_and_a_proxy_that_stays_down() {
 
 #[test]
 fn without_retries_a_lost_message_leaves_a_request_unanswered() {
-    assert_fails(counter(true), &["All are answered", "n1 Counter"]);
+    assert_fails(counter(true), &["All are answered", "n1: Counter"]);
 }
 
 #[test]

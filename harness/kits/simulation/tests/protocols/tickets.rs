@@ -147,7 +147,7 @@ fn a_transfer_that_counts_twice_is_found() {
 #[test]
 fn a_transfer_that_is_not_sent_again_is_found_and_shrunk() {
     let story = assert_fails(shops(Some(Bug::NoResend)).runs(10 * RUNS), &["No ticket is lost", "time is up"]);
-    let steps = story.lines().skip_while(|line| *line != "What it takes:").skip(1).take_while(|line| !line.is_empty());
+    let steps = story.lines().skip_while(|line| *line != "Given:").skip(1).take_while(|line| !line.is_empty());
     assert!((4..=6).contains(&steps.count()), "{story}");
 }
 

@@ -1,0 +1,156 @@
+//! Shows a panic as a compiler shows an error: its message, its place, and the learner's line with a caret.
+
+use std::path::Path;
+
+use explore::Violation;
+use report::terminal::sanitize;
+use report::{Style, Text};
+use sim::Trace;
+
+use crate::panics::Panic;
+use crate::remote;
+
+/// The folders of the standard library: where it was compiled, and where `rust-src` installs it.
+const LIBRARY_FOLDERS: [&str; 2] = ["rustc", "rustlib"];
+
+/// The folders of other code that is not the learner's: other crates, and the course.
+const FOREIGN_FOLDERS: [&str; 3] = ["registry", "checkouts", "harness"];
+
+/// How many lines of a chain of method calls are quoted at most.
+const MAX_LINES: usize = 4;
+
+/// A tab counts as this many columns in the location of a panic.
+const TAB: &str = "    ";
+
+/// `violation` in the form for a screen or a page. `panic` is the [description](Panic::describe) of the panic.
+pub(super) fn as_error(violation: &Violation, panic: &str, trace: &Trace) -> Violation {
+    let culprit = trace.inspection.panicked.map_or_else(|| "your code".to_owned(), |handler| handler.to_string());
+    let happened = format!("Panic in {culprit}: {}", Panic::message_in(panic));
+    let place = Panic::place_in(panic).to_owned();
+    Violation { happened, expected: String::new(), actual: String::new(), ..violation.clone() }
+        .with_intervals(move |width| excerpt(&place, width))
+}
+
+/// A place in a source file. Lines and columns count from 1.
+#[derive(Clone, Copy)]
+struct Place<'a> {
+    file: &'a str,
+    line: usize,
+    column: usize,
+}
+
+impl<'a> Place<'a> {
+    fn parse(text: &'a str) -> Option<Self> {
+        let (rest, column) = text.rsplit_once(':')?;
+        let (file, line) = rest.rsplit_once(':')?;
+        Some(Place { file, line: line.parse().ok()?, column: column.parse().ok()? })
+    }
+
+    fn is_in(self, folders: &[&str]) -> bool {
+        Path::new(self.file).iter().any(|part| folders.iter().any(|folder| part == *folder))
+    }
+
+    /// The text of the file, if it is the learner's. The path may begin in the folder of a workspace, while a test runs
+    /// in that of its package.
+    fn read(self) -> Option<String> {
+        // Code in another process could name any file.
+        let is_foreign = remote::is_remote() || self.is_in(&LIBRARY_FOLDERS) || self.is_in(&FOREIGN_FOLDERS);
+        let here = std::env::current_dir().ok().filter(|_| !is_foreign)?;
+        here.ancestors().find_map(|folder| std::fs::read_to_string(folder.join(self.file)).ok())
+    }
+}
+
+/// The location `file:line:column`, followed by the line there if it is the learner's.
+fn excerpt(location: &str, width: usize) -> Text {
+    let place = Place::parse(location);
+    let digits = place.map_or(1, |place| place.line.to_string().len());
+    let mut text = Text::default();
+    let arrow = text.line().push(Style::Dim, format!("{:digits$}--> ", ""));
+    match place {
+        Some(place) if place.is_in(&LIBRARY_FOLDERS) => {
+            let file = place.file.replace('\\', "/");
+            let file = file.rsplit("/library/").next().unwrap_or_default();
+            arrow.push(Style::Plain, format!("a call into the standard library ({file})"))
+        }
+        _ => arrow.push(Style::Plain, location),
+    };
+    if let Some((place, source)) = place.and_then(|place| Some((place, place.read()?))) {
+        text.lines.extend(quoted(&source, place, width).lines);
+    }
+    text
+}
+
+/// The line at this place, with a caret under the column. If it continues a chain of calls, the lines before it are
+/// quoted too.
+fn quoted(source: &str, Place { line: number, column, .. }: Place, width: usize) -> Text {
+    let mut text = Text::default();
+    let lines = Vec::from_iter(source.lines().take(number).map(|line| sanitize(&line.replace('\t', TAB))));
+    if number == 0 || lines.len() < number {
+        return text;
+    }
+    let continued =
+        lines.iter().rev().take(MAX_LINES - 1).take_while(|line| line.trim_start().starts_with('.')).count();
+    let first = number.saturating_sub(continued + 1);
+    let indent = lines[first..].iter().map(|line| line.chars().take_while(|it| *it == ' ').count()).min().unwrap_or(0);
+    let digits = number.to_string().len();
+    let room = width.saturating_sub(digits + " │ ".chars().count()).max(1);
+    let blank_margin = format!("{:digits$} │ ", "");
+    for (nth, line) in (1..).zip(&lines).skip(first) {
+        let letters = Vec::from_iter(line.trim_end().chars().skip(indent));
+        let caret = (nth == number).then(|| column.saturating_sub(1 + indent));
+        // Of a very long line, the pieces up to the caret are shown.
+        let skipped = caret.map_or(0, |caret| (caret / room + 1).saturating_sub(MAX_LINES));
+        for (index, piece) in letters.chunks(room).enumerate().skip(skipped).take(MAX_LINES) {
+            let margin = if index == skipped { format!("{nth:>digits$} │ ") } else { blank_margin.clone() };
+            text.line().push(Style::Dim, margin).push(Style::Plain, String::from_iter(piece));
+            if let Some(offset) = caret.filter(|caret| caret / room == index).map(|caret| caret % room) {
+                let is_of_a_name = |letter: &&char| letter.is_alphanumeric() || matches!(letter, '_' | '!');
+                let length = piece.iter().skip(offset).take_while(is_of_a_name).count().max(1);
+                text.line()
+                    .push(Style::Dim, format!("{blank_margin}{:offset$}", ""))
+                    .push(Style::Bad, "^".repeat(length));
+            }
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn quote(source: &str, (line, column): (usize, usize), width: usize) -> String {
+        quoted(source, Place { file: "", line, column }, width).to_plain().trim_end().to_owned()
+    }
+
+    #[test]
+    fn the_end_of_a_chain_of_calls_is_quoted_with_its_beginning_and_a_caret() {
+        let source = "fn f() {\r\n    let next = self.next\r\n        .get(&peer)\r\n\t\t.unwrap();\r\n}\r\n";
+        let expected = "2 │ let next = self.next\n3 │     .get(&peer)\n4 │     .unwrap();\n  │      ^^^^^^";
+        assert_eq!(quote(source, (4, 10), 78), expected);
+        assert!(!quote(source, (2, 5), 78).contains("fn f") && quote(source, (9, 1), 78).is_empty());
+    }
+
+    #[test]
+    fn the_caret_stays_under_its_column_in_a_line_that_is_wrapped() {
+        let expected = "1 │ let x = first\n  │ (a).expect(b)\n  │     ^^^^^^\n  │ ;";
+        assert_eq!(quote("let x = first(a).expect(b);", (1, 18), 17), expected);
+    }
+
+    #[test]
+    fn only_a_file_of_the_learner_is_quoted() {
+        let lines = |location| excerpt(location, 200).lines.len();
+        assert_eq!(["src/lib.rs:1:1", "harness/src/lib.rs:1:1", "an unknown place"].map(lines), [3, 1, 1]);
+    }
+
+    #[test]
+    fn the_installed_source_of_the_standard_library_is_not_the_learners() {
+        let folder = std::env::temp_dir().join(format!("faultlines-rust-src-{}", std::process::id()));
+        let file = folder.join("lib/rustlib/src/rust/library/core/src/time.rs");
+        std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+        std::fs::write(&file, "self.checked_sub(rhs).expect(\"overflow\")\n").unwrap();
+        let shown = excerpt(&format!("{}:1:23", file.display()), 200).to_plain();
+        std::fs::remove_dir_all(folder).unwrap();
+        assert_eq!(shown.trim(), "--> a call into the standard library (core/src/time.rs)");
+    }
+}

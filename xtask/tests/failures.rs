@@ -17,8 +17,8 @@ use xtask::system::lock::Lock;
 use xtask::system::meter::Meter;
 use xtask::{Context, Course, Paint, show};
 
-/// The line above the steps of a short run.
-const SHORT_RUN: &str = "each of these steps is needed";
+/// How the list of what is given begins for a short run.
+const SHORT_RUN: &str = " steps are needed";
 
 fn context() -> Context {
     let root = checkout::root().expect("tests run in a checkout");
@@ -68,7 +68,7 @@ fn the_first_mutant_of_every_exercise_fails_in_words_that_were_agreed_upon() {
     let flaky_rpc = summary.exercises().find(|exercise| exercise.id == "flaky_rpc").expect("it is graded");
     let story = show::story(&context, flaky_rpc, &flaky_rpc.checks[0]);
     let readme = fs::read_to_string(context.root.join("README.md")).expect("there is a README");
-    let (shown, _) = story.split_once("  lesson:").expect("a story names its lesson");
+    let (shown, _) = story.split_once("\nlesson:").expect("a story names its lesson");
     assert!(readme.contains(shown), "the failure in the README should be:\n{story}");
 }
 
@@ -100,16 +100,14 @@ fn a_cause_that_lies_far_back_is_shown_on_one_screen_or_step_by_step() {
     let said = check.args(["check", "--root"]).arg(&folder).args(PROGRAMS).output();
     let said = String::from_utf8(said.expect("xtask starts").stdout).expect("a story is text");
     for id in PROGRAMS {
-        let from = said.find(&format!("{id}: stage ")).unwrap_or_else(|| panic!("{id} fails a stage:\n{said}"));
-        let story = &said[from..from + said[from..].find("  lesson: ").expect("a story names its lesson")];
+        let from = said.find(&format!("\n{id}: ")).unwrap_or_else(|| panic!("{id} fails a stage:\n{said}")) + 1;
+        let story = &said[from..from + said[from..].find("\nlesson: ").expect("a story names its lesson")];
         let is_narrow = |line: &str| line.chars().count() <= 80 || line.contains(" cargo xtask ");
-        let below_the_promises = story.lines().skip(1).skip_while(|line| !line.starts_with(&format!("{id}:")));
-        // The loops and the states at a missed deadline have a screen of their own.
-        let begins_the_ending = |line: &&str| line.starts_with("  this happens ") || line.contains(" nodes hold then ");
-        let ending = story.lines().skip_while(|line| !begins_the_ending(line)).count();
-        let heights = [below_the_promises.count() - ending, ending];
-        let fits = story.contains(SHORT_RUN) || heights.iter().all(|lines| *lines < show::MAX_LINES);
-        assert!(fits && story.lines().all(is_narrow), "{story}");
+        // The trace has a screen of its own, and the end of it shares one with the verdict.
+        let trace = story.lines().skip_while(|line| !line.starts_with("given:")).take_while(|it| !it.ends_with('◀'));
+        let to_the_headline = story.lines().skip_while(|line| !line.ends_with('◀')).position(|it| it.starts_with('✗'));
+        let fits = story.contains(SHORT_RUN) || trace.count() < show::MAX_LINES;
+        assert!(fits && to_the_headline.is_some_and(|lines| lines < 18) && story.lines().all(is_narrow), "{story}");
         insta::assert_snapshot!(format!("hard_{id}"), story);
     }
 }
@@ -129,7 +127,7 @@ fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
         String::from_utf8(output.expect("xtask starts").stdout).expect("a story is text")
     };
     let steps =
-        |story: &str| story[story.find(SHORT_RUN).expect(story)..story.find("  again: ").expect(story)].to_owned();
+        |story: &str| story[story.find(SHORT_RUN).expect(story)..story.find("\nlesson: ").expect(story)].to_owned();
 
     let pages = folder.join("pages").display().to_string();
     let checked = said(&["check", "raft/a_leader_has_the_votes_of_a_majority", "--stories", &pages], &root);
@@ -137,7 +135,7 @@ fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
     let after = |label: &str| checked.split_once(label).and_then(|(_, rest)| rest.lines().next()).expect(label).trim();
     let token = after("cargo xtask replay ");
     let page = fs::read_to_string(context.root.join(after("page: "))).expect("the page is written");
-    assert!(page.contains(SHORT_RUN));
+    assert!(page.contains(SHORT_RUN) && page.contains("Step by step"));
     // A replay has longer lines.
     let words = |story: &str| steps(story).replace('│', " ").split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(words(&said(&["replay", token], &root)), words(&checked));
@@ -150,7 +148,7 @@ fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
     assert!(program.play(&request).unwrap().moves.is_empty());
 
     let whole = said(&["replay", token, "--whole"], &root);
-    assert!(whole.contains("what it takes") && !whole.contains(SHORT_RUN), "{whole}");
+    assert!(whole.contains("given:") && !whole.contains(SHORT_RUN), "{whole}");
     let json = said(&["check", "raft/a_leader_has_the_votes_of_a_majority", "--json"], &root);
     assert!(json.contains(token) && !json.contains(SHORT_RUN), "{json}");
     let passing = said(&["replay", token], &["--solutions"]);

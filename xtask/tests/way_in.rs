@@ -144,7 +144,7 @@ fn the_lessons_show_the_failure_that_follows_the_first_stage() {
     let broken = exercise.checks.iter().find(|check| !check.holds()).expect("the second stage fails");
     let story = show::story(&context, exercise, broken);
     // What follows names places, and not the failure.
-    let story = story.split("  lesson:").next().unwrap_or_default();
+    let story = story.split("\nlesson:").next().unwrap_or_default();
 
     let file = "lessons/src/ch01/warm_up_failure.txt";
     assert!(read(&context.root.join(file)) == story, "{file} should be:\n{story}");

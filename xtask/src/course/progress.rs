@@ -17,10 +17,12 @@ use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::system::lock::Lock;
 use crate::system::{editors, files};
 
+mod reached;
 mod released;
 mod route;
 mod score;
 
+pub use reached::Reached;
 pub use score::Score;
 
 /// The schema name in the file.
@@ -57,6 +59,9 @@ pub struct Entry {
     /// The names of the stages whose code the learner has taken from our solution.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub taken: BTreeSet<String>,
+    /// The highest stage that the learner has reached. Older files have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reached: Option<Reached>,
 }
 
 /// The last check of one promise.
@@ -192,12 +197,14 @@ impl Progress {
         self.exercises.entry(exercise.to_owned()).or_default().taken = stages;
     }
 
-    /// The earlier stages whose promises the checks of this stage found broken when they last ran, the latest first.
+    /// The earlier stages that failed when they last ran, or whose promises this one found broken, the latest first.
     pub fn broken_before<'c>(&self, stage: Staged<'c>) -> Vec<Staged<'c>> {
         let verdicts = self.entry(&stage.exercise.id).promises;
         let broken: Vec<&String> =
             stage.checks().filter_map(|check| verdicts.get(&check.name)?.promise.as_ref()).collect();
-        let is_broken = |earlier: &Staged<'_>| earlier.checks().any(|check| broken.contains(&&check.name));
+        let fails = |check: &String| verdicts.get(check).is_some_and(|verdict| verdict.status != CheckStatus::Holds);
+        let is_broken =
+            |earlier: &Staged<'_>| earlier.checks().any(|check| broken.contains(&&check.name) || fails(&check.name));
         let mut stages: Vec<_> = stage.exercise.staged().take(stage.number - 1).filter(is_broken).collect();
         stages.reverse();
         stages
@@ -234,6 +241,7 @@ impl Progress {
             if now.0.get(&result.id).is_some_and(judged) {
                 continue;
             }
+            let reached_before = self.reached_stage(exercise);
             let entry = self.exercises.entry(result.id.clone()).or_default();
             if complete(exercise, result) {
                 let status = result.status;
@@ -247,6 +255,7 @@ impl Progress {
             // There is nothing to remember about a stub.
             let checks = result.checks.iter().filter(|_| result.status != ExerciseStatus::NotStarted);
             entry.promises.extend(checks.map(|check| (check.name.clone(), Verdict::of(check, &source))));
+            self.advance(exercise, reached_before, result.status, &source);
         }
     }
 }

@@ -62,7 +62,7 @@ pub fn give(
     let mut hint = String::new();
     let (progress, notes) = progress::update(&context.root, |progress| {
         let stage = named.or_else(|| followed?.current_stage(exercise, progress));
-        let stage = stage.or_else(|| progress.current_stage(exercise)).or_else(|| exercise.staged().last());
+        let stage = stage.or_else(|| progress.stage_to_work_on(exercise)).or_else(|| exercise.staged().last());
         let series = match stage {
             Some(stage) if named.is_some() => vec![Series::of_stage(stage)],
             Some(stage) => Series::at_hand(stage, progress),
@@ -79,7 +79,7 @@ pub fn give(
 struct Series<'c> {
     exercise: &'c Exercise,
     stage: Option<Staged<'c>>,
-    /// The later stage whose checks have found a broken promise of this one.
+    /// The stage at hand, if it is a later one whose code breaks a promise of this one.
     broken_in: Option<Staged<'c>>,
 }
 
@@ -114,7 +114,10 @@ impl<'c> Series<'c> {
         let (id, hints) = (&self.exercise.id, self.hints());
         let about = self.stage.map_or_else(|| format!("{id}:"), |it| format!("{id}, {},", it.heading()));
         let why = self.stage.zip(self.broken_in).map(|(earlier, later)| {
-            format!("A check of stage {} has found a broken promise of stage {}.\n\n", later.number, earlier.number)
+            format!(
+                "You are at stage {}, and your code breaks a promise of stage {}.\n\n",
+                later.number, earlier.number
+            )
         });
         let one = |index: usize| {
             let head = format!("{about} hint {} of {}", index + 1, hints.len());
@@ -248,7 +251,7 @@ mod tests {
     fn the_stage_at_hand_gives_its_hints_before_the_stage_whose_promise_it_breaks() {
         let mut progress = stored(&[("it_ends", "it_is_retried")], &json!({}));
         let own = "first, stage 3 of 3: Stop, hint 1 of 1\n  a deadline\n";
-        let why = "A check of stage 3 has found a broken promise of stage 2.\n\n";
+        let why = "You are at stage 3, and your code breaks a promise of stage 2.\n\n";
         let first = "first, stage 2 of 3: Ask again, hint 1 of 2\n  a loop\n";
         let second = "first, stage 2 of 3: Ask again, hint 2 of 2\n  a timeout\n";
         let end = "There are no more hints. `cargo xtask lesson first/stop` explains the ideas.\ngo on";

@@ -228,7 +228,7 @@ fn row(
         (_, true) if !has_passed => ", goes further",
         _ => "",
     };
-    let state_in_words = match (state, progress.current_stage(exercise)) {
+    let state_in_words = match (state, progress.stage_to_work_on(exercise)) {
         (State::Of(ExerciseStatus::Failed), Some(stage)) => {
             format!("stage {} of {}", stage.number, exercise.stages.len())
         }
@@ -256,9 +256,12 @@ fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
     let kept =
         stage.checks().filter(|check| promises.get(&check.name).is_some_and(|it| it.status == CheckStatus::Holds));
     let earned: u32 = kept.map(|check| check.points).sum();
-    let (state, look) = match progress.current_stage(stage.exercise) {
+    let (state, look) = match progress.stage_to_work_on(stage.exercise) {
         Some(at_hand) if at_hand.number == stage.number => ("at hand", State::NotChecked),
         _ if earned == stage.points() => ("passed", State::Of(ExerciseStatus::Passed)),
+        _ if progress.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number) => {
+            ("broken", State::Of(ExerciseStatus::Failed))
+        }
         _ => ("later", State::Of(ExerciseStatus::NotStarted)),
     };
     Row {

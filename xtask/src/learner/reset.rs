@@ -48,8 +48,12 @@ pub fn restore_stub(context: &Context, chapter: &Chapter, exercise: &Exercise) -
             .chain(how_to_get_back(&context.root, &kept, &path))
             .collect(),
     };
-    if !Progress::load(&context.root).0.entry(&exercise.id).taken.is_empty() {
-        told.extend(progress::update(&context.root, |progress| progress.set_taken(&exercise.id, BTreeSet::new())).1);
+    if Progress::load(&context.root).0.entry(&exercise.id) != progress::Entry::default() {
+        let start_over = |progress: &mut Progress| {
+            progress.set_taken(&exercise.id, BTreeSet::new());
+            progress.start_over(exercise);
+        };
+        told.extend(progress::update(&context.root, start_over).1);
     }
     let extra: Vec<String> = progress::files_of(&folder, &exercise.id)
         .iter()

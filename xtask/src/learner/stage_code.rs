@@ -60,6 +60,7 @@ pub fn take(
         let mut taken = progress.entry(id).taken;
         taken.extend(open_stages(exercise, stage, progress));
         progress.set_taken(id, taken);
+        progress.start_over(exercise);
     });
     lines.extend(notes);
     lines.push(format!("\nRead it, and then check it: cargo xtask check {id}"));

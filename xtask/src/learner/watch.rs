@@ -23,8 +23,8 @@ use crate::course::source::Source;
 use crate::course::syllabus::{Followed, Guide};
 use crate::course::{Chapter, Exercise, checkout, lookup, stories, target};
 use crate::learner::{hint, list, reset, solution};
-use crate::show;
 use crate::show::guide::Pointer;
+use crate::show::{self, Body};
 use crate::supervise::grade::deep::DeepCheck;
 use crate::supervise::grade::{self, Request};
 use crate::supervise::prepare::Preparer;
@@ -51,9 +51,6 @@ pub mod terminal;
 
 /// How often the seconds of a long run are drawn.
 const SECOND_MS: u64 = 1000;
-
-/// The lines that a stage has on a page of 50, beside the head, the next step and the keys.
-const STAGE_LINES: usize = show::MAX_LINES - 10;
 
 /// The result of a run, and its program if that has passed.
 type Graded = Result<(Summary, Option<DeepCheck>), Failure>;
@@ -120,7 +117,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         known: String::new(),
         hint: String::new(),
         notes: note.iter().chain(&syllabus_note).map(|note| context.paint.fault(note)).collect(),
-        scroll: 0,
+        scroll: None,
+        top: 0,
         window: 1,
     };
     let last = watch.until_quit(&messages);
@@ -186,7 +184,10 @@ struct Watch<'c> {
     hint: String,
     /// Things to say once, above the next result; in their colours.
     notes: Vec<String>,
-    scroll: usize,
+    /// The row to which the learner has scrolled; none while the page is where it opens.
+    scroll: Option<usize>,
+    /// The top row, and the number of rows, of the body that was drawn last.
+    top: usize,
     window: usize,
 }
 
@@ -266,7 +267,7 @@ impl Watch<'_> {
             return Ok(());
         }
         if news == Some(News::Bug) {
-            self.scroll = 0;
+            self.scroll = None;
         }
         self.draw()
     }
@@ -322,9 +323,11 @@ impl Watch<'_> {
             None => {}
         }
         // The notes are shown with this result, and disappear with it.
-        self.result.body.insert_str(0, &self.notes_text());
-        self.notes.clear();
+        self.result.body.above.insert_str(0, &self.notes_text());
         self.scroll_to_result();
+        if !std::mem::take(&mut self.notes).is_empty() {
+            self.scroll.get_or_insert(0);
+        }
     }
 
     fn pass(&mut self) {
@@ -368,7 +371,7 @@ impl Watch<'_> {
         self.hint = hint;
         self.progress = progress;
         self.warn(notes);
-        self.scroll = 0;
+        self.scroll = Some(0);
     }
 
     fn reset(&mut self) {
@@ -378,19 +381,20 @@ impl Watch<'_> {
     }
 
     fn scroll(&mut self, scroll: Scroll) {
-        let page = self.window.saturating_sub(1).max(1);
-        self.scroll = match scroll {
-            Scroll::Up => self.scroll.saturating_sub(1),
-            Scroll::Down => self.scroll + 1,
-            Scroll::PageUp => self.scroll.saturating_sub(page),
-            Scroll::PageDown => self.scroll + page,
-        };
+        // The names of the lanes and the line that counts the rest take rows too.
+        let page = self.window.saturating_sub(3).max(1);
+        self.scroll = Some(match scroll {
+            Scroll::Up => self.top.saturating_sub(1),
+            Scroll::Down => self.top + 1,
+            Scroll::PageUp => self.top.saturating_sub(page),
+            Scroll::PageDown => self.top + page,
+        });
     }
 
     fn draw(&mut self) -> Result<(), Failure> {
         let (columns, rows) = crossterm::terminal::size().unwrap_or((80, 24));
-        let size = Size { columns: usize::from(columns.max(10)), rows: usize::from(rows.max(4)) };
-        let Shown { status, body, next, .. } = self.open_page(size.columns).unwrap_or_else(|| self.content());
+        let size = Size { columns: usize::from(columns.max(10)), rows: usize::from(rows.max(5)) };
+        let Shown { points, status, body, next, .. } = self.open_page(size.columns).unwrap_or_else(|| self.content());
         let course = &self.context.course;
         let (_, exercise) = self.pair();
         let bar = match &self.followed {
@@ -399,9 +403,8 @@ impl Watch<'_> {
         };
         let keys = self.keys();
         let screen = Screen {
-            exercise: &exercise.id,
-            title: &exercise.title,
-            file: &Source::Exercises.file_names(&self.context, &exercise.id).join(" and "),
+            title: &self.result.title.clone().unwrap_or_else(|| format!("{}: {}", exercise.id, exercise.title)),
+            points: &points,
             bar: &bar,
             status: &status,
             body: &body,
@@ -409,7 +412,7 @@ impl Watch<'_> {
             keys: &keys,
         };
         let page = screen.draw(self.context.paint, size, self.scroll);
-        (self.scroll, self.window) = (page.scroll, page.window);
+        (self.top, self.window) = (page.scroll, page.window);
         let gone = |error: std::io::Error| Failure::new(format!("The terminal can't be written: {error}."));
         self.terminal.show(&page.text, size.columns).map_err(gone)
     }
@@ -417,33 +420,36 @@ impl Watch<'_> {
     fn content(&self) -> Shown {
         let paint = self.context.paint;
         let (_, exercise) = self.pair();
-        let Shown { mut status, body: result, next, .. } = match self.model.running() {
-            Some(scope) => Shown::new(self.waiting(scope), self.known.clone()),
+        let Shown { points, mut status, body: result, next, .. } = match self.model.running() {
+            Some(scope) => {
+                let next = if scope == Scope::One { show::edit(&self.context, exercise, "") } else { String::new() };
+                Shown { next, ..Shown::new(self.waiting(scope), self.known.clone()) }
+            }
             None => self.background.beside(&self.context, &exercise.id, &self.result),
         };
         let notes = self.notes_text();
         let body = match self.model.view() {
-            View::Result | View::Lesson(_) | View::FinePrint => format!("{notes}{}{result}", self.invitation()),
-            View::Hint => format!("{notes}{}\n{result}", self.hint),
+            View::Result | View::Lesson(_) | View::FinePrint => result.below(&(notes + &self.invitation())),
+            View::Hint => result.below(&format!("{notes}{}\n", self.hint)),
             View::List => {
                 status = paint.dim("as of the last check of each");
-                match &self.followed {
+                Body::from(match &self.followed {
                     Some(followed) => list::of_syllabus(&self.context, followed, &self.progress),
                     None => list::all(&self.context, &self.progress),
-                }
+                })
             }
             View::Solution => {
                 let (chapter, exercise) = self.pair();
-                solution::page(&self.context, chapter, exercise, self.last_stage())
-                    .unwrap_or_else(|failure| failure.to_string())
+                let page = solution::page(&self.context, chapter, exercise, self.last_stage());
+                Body::from(page.unwrap_or_else(|failure| failure.to_string()))
             }
             View::Question => {
                 status = paint.fault(&format!("Put the stub of {} back? [y/N]", exercise.id));
-                "What you have now is kept under a dated name.".to_owned()
+                Body::from("What you have now is kept under a dated name.".to_owned())
             }
         };
         let shows_result = matches!(self.model.view(), View::Result | View::Hint);
-        Shown { next: if shows_result { next } else { String::new() }, ..Shown::new(status, body) }
+        Shown { points, next: if shows_result { next } else { String::new() }, ..Shown::new(status, body) }
     }
 
     fn waiting(&self, scope: Scope) -> String {

@@ -1,6 +1,6 @@
 //! What a learner is told about the deep check of an exercise that passes.
 
-use super::{note, story_within, with_notes_below_title, wrapped};
+use super::{Body, failed_check, story_of, wrapped};
 use crate::supervise::grade::blame;
 use crate::supervise::grade::deep::{Bug, Coverage, MAX_MINUTES};
 use crate::{Context, Paint};
@@ -47,20 +47,16 @@ pub fn bug_status(paint: Paint, id: &str) -> String {
     paint.bad(&format!("✗ {id} passes the usual checks, but a deep check found a bug."))
 }
 
-/// The story of a bug, and what it means for the learner, in this many lines if it can be.
-pub fn bug(context: &Context, id: &str, bug: &Bug, room: usize) -> String {
+/// The story of a bug, and what it means for the learner.
+pub fn bug(context: &Context, id: &str, bug: &Bug) -> Body {
     const MEANING: &str = "Your points stay. But an instructor may grade with a hidden seed, which draws other schedules \
                            and may find this bug too.";
-    const NEXT: &str = "\nnext: fix it and save, and the deep check looks again; or press n to go on\n";
-    let paint = context.paint;
-    let notes: String = bug.notes.iter().map(|text| note(paint, text) + "\n").collect();
-    let head = format!("{}\n{notes}", wrapped(paint, MEANING, ""));
-    let room = room.saturating_sub(head.lines().count() + NEXT.lines().count());
     let mut check = bug.check.clone();
     if let Some(layers) = context.course.exercise(id).and_then(|(_, exercise)| exercise.layers.as_ref()) {
         blame::name_both_layers(layers, &mut check);
     }
-    with_notes_below_title(&story_within(context, id, &check, room), &head) + NEXT
+    let notes = bug.notes.iter().map(String::as_str).chain([MEANING]);
+    story_of(context, id, &check, notes).body().below(&failed_check(context.paint, id, &check))
 }
 
 #[cfg(test)]

@@ -1,11 +1,11 @@
 //! What a [`Guide`] has a learner told: what to read before an exercise, and what they have achieved after one.
 
 use super::{milestone, wrapped};
-use crate::Context;
 use crate::course::progress::Progress;
 use crate::course::syllabus::{Guide, Reading};
 use crate::course::{Chapter, Exercise, chapter_page};
 use crate::system::wrap;
+use crate::{Context, Paint};
 
 /// The key of `watch` that shows what there is to read.
 pub const LESSON_KEY: char = 'e';
@@ -30,10 +30,10 @@ pub(super) fn command(reading: &Reading) -> String {
 }
 
 /// A line for each thing to read, to stand below `next:`.
-pub(super) fn read_first(before: &[Reading]) -> String {
-    let line = |reading: &Reading| match reading {
-        Reading::Opening(_) => format!("      read `{}` first: it opens the chapter\n", command(reading)),
-        Reading::Page(_) => format!("      read `{}` first\n", command(reading)),
+pub(super) fn read_first(paint: Paint, before: &[Reading]) -> String {
+    let line = |reading: &Reading| {
+        let why = if matches!(reading, Reading::Opening(_)) { " (it opens the chapter)" } else { "" };
+        format!("{}  {}{why}\n", paint.dim("first:"), command(reading))
     };
     before.iter().map(line).collect()
 }

@@ -3,7 +3,8 @@
 //! A run answers two questions: where do I stand, and what do I do next. So it tells one story, the shortest.
 //! A learner who names an exercise without stages also gets a sentence about each other broken promise.
 //!
-//! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
+//! - `stage`: the stage at hand; `story`: the report of one failure, which ends with its `verdict`; `next`: the way on.
+//! - [`viewport`]: which rows of a result a screen shows; `size`: whether a story fits one.
 //! - [`deep`]: the deep check after a pass; [`syllabus`]: the way on for a learner who follows one.
 //! - [`guide`]: what to read before an exercise, and what is said after a chapter.
 //! - `undecided`: what that verdict means.
@@ -16,6 +17,7 @@ use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseSt
 
 use crate::course::Exercise;
 pub use crate::course::progress::Standing;
+use crate::course::stage::Subject;
 use crate::supervise::grade::notes::NoteKind;
 use crate::supervise::grade::{PIPE_COLUMNS, Request};
 use crate::system::wrap;
@@ -31,11 +33,16 @@ mod story;
 pub mod syllabus;
 pub mod typeset;
 mod undecided;
+mod verdict;
+pub mod viewport;
 
-use guide::Pointer;
+pub(crate) use next::edit;
 pub use size::{MAX_STEPS, Measured};
 pub use stage::StageView;
+use story::Story;
 use typeset::render;
+use verdict::Verdict;
+pub use viewport::Body;
 
 #[doc(hidden)]
 pub use crate::compat::in_show::*;
@@ -85,16 +92,16 @@ fn results(
     let room = MAX_LINES
         .saturating_sub(foot.lines().count() + 3 + if request.selection.explicit { 0 } else { out.lines().count() });
     for exercise in told {
+        // The foot has the lesson and the stage of the exercise that the learner is to work on.
+        let is_advised = standing.is_some() && focus.is_some_and(|focus| focus.id == exercise.id);
+        let lesson =
+            || check_to_explain(exercise).filter(|_| !is_advised).map(|it| lesson_line(context, &exercise.id, it));
         out += &match view(exercise) {
-            Some(view) => format!(
-                "{} {}\n\n{}",
-                context.paint.strong(&format!("{}:", exercise.id)),
-                view.status(),
-                view.body(room)
-            ),
+            Some(view) if is_advised => view.body(room).to_string(),
+            Some(view) => format!("{}\n{}{}\n", view.body(room), next::lessons(context, &view), view.status()),
             None if request.stops && passes_in_stages(exercise) => stages_passed(context.paint, exercise),
-            None if request.selection.explicit => details(context, exercise),
-            None => first_story(context, exercise),
+            None if request.selection.explicit => all_verdicts(context, exercise) + &lesson().unwrap_or_default(),
+            None => first_story(context, exercise) + &lesson().unwrap_or_default(),
         };
         out.push('\n');
     }
@@ -204,41 +211,58 @@ fn state(paint: Paint, exercise: &ExerciseResult) -> String {
     }
 }
 
-/// What there is to tell about a promise that is not kept.
+/// What there is to tell about a promise that is not kept, with nothing shortened.
 pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
-    story::story(context, exercise, &undecided::explained(check))
+    let id = &exercise.id;
+    let story = Story { is_whole: true, ..story_of(context, id, check, []) };
+    format!("{}{}", story.body().below(&failed_check(context.paint, id, check)), lesson_line(context, id, check))
 }
 
-/// The story of a check of the exercise `id`, in this many lines if it can be.
-fn story_within(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
-    story::within(context, id, &undecided::explained(check), room, Pointer::Command)
+/// The story of a check of the exercise `id`, for a reader whose stage is not known.
+fn story_of<'a, 'n>(
+    context: &'a Context,
+    id: &'a str,
+    check: &'a CheckResult,
+    notes: impl IntoIterator<Item = &'n str>,
+) -> Story<'a> {
+    let exercise = context.course.exercise(id).map(|(_, exercise)| exercise);
+    let mut verdict = Verdict::of_failure(context.paint, exercise, check, None);
+    notes.into_iter().for_each(|note| verdict.add_note(context.paint, note));
+    Story { context, id, check, verdict, is_whole: false }
 }
 
-/// The same for `watch`, where a key shows the lesson.
-fn story_in_watch(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
-    story::within(context, id, &undecided::explained(check), room, Pointer::Key)
+/// The line above a story that has no list of checks, and an empty line.
+fn failed_check(paint: Paint, id: &str, check: &CheckResult) -> String {
+    let line = format!("{id}: the check “{}” does not pass", sentence(&check.name));
+    labelled(paint, "", 2, &line).replacen(&format!("{id}:"), &paint.strong(&format!("{id}:")), 1) + "\n"
 }
 
-/// A story with `notes` after its first two paragraphs, the title and the sentence. In `watch` nothing may push those off
-/// the screen.
-fn with_notes_below_title(story: &str, notes: &str) -> String {
-    let end = story.match_indices("\n\n").nth(1).map_or(story.len(), |(at, gap)| at + gap.len());
-    [&story[..end], notes, &story[end..]].concat()
+/// An empty line, and the lesson of a failure: that of its promise's stage, or the whole one if any stage may be the cause.
+fn lesson_line(context: &Context, id: &str, check: &CheckResult) -> String {
+    let Some((chapter, exercise)) = context.course.exercise(id) else { return String::new() };
+    let stage = match exercise.subject_of(check) {
+        Some(Subject::Own(stage) | Subject::Earlier(stage)) => Some(stage),
+        Some(Subject::AnyUpTo(_)) | None => None,
+    };
+    format!("\n{} {}\n", context.paint.dim("lesson:"), next::lesson(chapter, exercise, stage))
 }
 
-/// Each promise of an exercise with its verdict, the shortest story, and a sentence about each of
-/// the others. They often break for the same reason, and nobody reads a dozen stories at once.
+/// Each promise of an exercise with its verdict, a sentence about each failure, and the shortest story with its lesson.
+/// Promises often break for the same reason, and nobody reads a dozen stories at once.
 pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
+    let lesson = check_to_explain(exercise).map(|check| lesson_line(context, &exercise.id, check));
+    all_verdicts(context, exercise) + &lesson.unwrap_or_default()
+}
+
+/// The [`details`] without the lesson.
+fn all_verdicts(context: &Context, exercise: &ExerciseResult) -> String {
     let paint = context.paint;
-    let mut out = causes(paint, exercise) + &opening(paint, exercise);
+    let mut out = opening(paint, exercise);
     let first = check_to_explain(exercise);
-    if let Some(first) = first {
-        let _ = write!(out, "\n{}", story(context, exercise, first));
-    }
     let other = |check: &&CheckResult| needs_story(check) && first.is_none_or(|first| first.name != check.name);
     let others: Vec<&CheckResult> = exercise.checks.iter().filter(other).collect();
     if let Some(one) = others.last() {
-        let _ = writeln!(out, "\n{}", paint.strong("Also:"));
+        let _ = writeln!(out, "\n{}", paint.strong("Besides the failure that is shown below:"));
         for (nth, check) in others.iter().enumerate() {
             let alike = |other: &&&CheckResult| other.message == check.message;
             if others[..nth].iter().any(|other| alike(&other)) {
@@ -255,8 +279,16 @@ pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
             let _ = writeln!(out, "  a page for each story:  {folder}");
         }
     }
-    out.push_str(&asides(paint, exercise));
-    out
+    with_story(context, exercise, out).to_string()
+}
+
+/// This text about an exercise, its notes, and the story that is worth telling, if there is one.
+fn with_story(context: &Context, exercise: &ExerciseResult, text: String) -> Body {
+    let text = text + &asides(context.paint, exercise);
+    match check_to_explain(exercise) {
+        Some(check) => story_of(context, &exercise.id, check, cause_notes(exercise)).body().below(&(text + "\n")),
+        None => Body::from(causes(context.paint, exercise) + &text),
+    }
 }
 
 /// The promise whose story is worth telling. Of the promises that were seen to break, it is the one with the
@@ -279,17 +311,9 @@ pub fn milestone(context: &Context, exercise: &Exercise) -> String {
     if exercise.solved.is_empty() { String::new() } else { wrapped(context.paint, &exercise.solved, "") + "\n" }
 }
 
-/// What one can take in between two saves: one story, and then each promise with its verdict. The story is first,
-/// because the list alone can fill a screen.
-pub fn story_and_verdicts(context: &Context, exercise: &ExerciseResult) -> String {
-    let [causes, list, asides] = [causes, opening, asides].map(|part| part(context.paint, exercise));
-    match check_to_explain(exercise) {
-        Some(check) => {
-            let story = story_in_watch(context, &exercise.id, check, usize::MAX);
-            format!("{}{asides}\n{list}", with_notes_below_title(&story, &causes))
-        }
-        None => causes + &list + &asides,
-    }
+/// What one can take in between two saves: each promise with its verdict, and one story.
+pub fn story_and_verdicts(context: &Context, exercise: &ExerciseResult) -> Body {
+    with_story(context, exercise, opening(context.paint, exercise))
 }
 
 /// Each promise with its verdict, or what rustc says.
@@ -336,7 +360,7 @@ fn is_broken_elsewhere(exercise: &ExerciseResult, check: &CheckResult) -> bool {
 /// The one story that is told where nobody asked for the exercise.
 fn first_story(context: &Context, exercise: &ExerciseResult) -> String {
     let paint = context.paint;
-    let mut out = causes(paint, exercise);
+    let mut out = String::new();
     if exercise.status == ExerciseStatus::DoesNotCompile {
         let _ = writeln!(out, "{}\n", heading(paint, exercise, "does not compile"));
         let lines: Vec<&str> = exercise.compiler.lines().collect();
@@ -345,12 +369,11 @@ fn first_story(context: &Context, exercise: &ExerciseResult) -> String {
             let _ = writeln!(out, "… `cargo xtask check {}` shows the rest", exercise.id);
         }
     } else if let Some(check) = check_to_explain(exercise) {
-        out.push_str(&story(context, exercise, check));
+        let _ = writeln!(out, "{}", failed_check(paint, &exercise.id, check).trim_end());
     } else {
         let _ = writeln!(out, "{} {UNFINISHED}", paint.strong(&format!("{}:", exercise.id)));
     }
-    out.push_str(&asides(paint, exercise));
-    out
+    with_story(context, exercise, out).to_string()
 }
 
 fn heading(paint: Paint, exercise: &ExerciseResult, what: &str) -> String {
@@ -393,12 +416,17 @@ fn is_aside(note: &str) -> bool {
     matches!(NoteKind::of(note), NoteKind::Unwritten | NoteKind::Warnings)
 }
 
-/// The notes that come before everything else.
-fn causes(paint: Paint, exercise: &ExerciseResult) -> String {
-    exercise.notes.iter().filter(|it| !is_aside(it)).map(|it| note(paint, it) + "\n").collect()
+/// The notes that may name the cause of a failure. They belong to its verdict.
+fn cause_notes(exercise: &ExerciseResult) -> impl Iterator<Item = &str> {
+    exercise.notes.iter().map(String::as_str).filter(|note| !is_aside(note))
 }
 
-/// The notes that come last.
+/// The [`cause_notes`] of a result without a story.
+fn causes(paint: Paint, exercise: &ExerciseResult) -> String {
+    cause_notes(exercise).map(|it| note(paint, it) + "\n").collect()
+}
+
+/// The other notes.
 fn asides(paint: Paint, exercise: &ExerciseResult) -> String {
     exercise.notes.iter().filter(|it| is_aside(it)).map(|it| format!("\n{}", note(paint, it))).collect()
 }
@@ -427,6 +455,16 @@ fn styled(paint: Paint, style: Style, lines: &str) -> String {
         format!("{indent}{}\n", paint.style(style, text))
     };
     lines.lines().map(line).collect()
+}
+
+/// A value after its label. Its further lines begin below its first, and one that is wrapped `hanging` columns further right.
+fn labelled(paint: Paint, label: &str, hanging: usize, value: &str) -> String {
+    let indent = " ".repeat(wrap::columns(label));
+    let further = " ".repeat(indent.len() + hanging);
+    let width = paint.columns().or(Some(PIPE_COLUMNS));
+    let lines: String = value.lines().map(|line| wrap::hanging(line, &indent, &further, width)).collect();
+    let rest = lines.strip_prefix(&indent).unwrap_or("\n");
+    if label.trim().is_empty() { format!("{label}{rest}") } else { paint.dim(label) + rest }
 }
 
 /// Markdown at the width of the terminal, indented.

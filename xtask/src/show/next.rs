@@ -59,6 +59,8 @@ pub(super) fn lines(
     // What goes further has just been listed, so the route goes on.
     let open =
         open.filter(|(result, (_, it))| passed.is_none() || !it.further || result.status != ExerciseStatus::NotStarted);
+    // The line of the stage takes the place of that of the chapter.
+    let has_status = view.is_some() && open.is_some_and(|(result, _)| result.status != ExerciseStatus::NotStarted);
     let is_new = summary.exercises().all(|it| it.status == ExerciseStatus::NotStarted) && !request.selection.explicit;
     let step = match open {
         Some((_, (chapter, exercise))) if is_new => welcome(context, &guide, chapter, exercise),
@@ -72,7 +74,8 @@ pub(super) fn lines(
     let chapter = focus.and_then(|it| context.course.exercise(&it.id)).or(at_hand).map(|(chapter, _)| chapter);
     let chapter = if let [only] = &summary.chapters[..] { context.course.chapter(&only.id) } else { chapter };
     let how_far = chapter.map(|chapter| chapter_progress(context, chapter, standing)).unwrap_or_default();
-    format!("{}{step}\n{how_far}", deep_check_suggestion(request, summary, standing))
+    let how_far = if has_status { String::new() } else { format!("\n{how_far}") };
+    format!("{}{step}{how_far}", deep_check_suggestion(request, summary, standing))
 }
 
 /// The last chapter that passes with this check; or else the one that was asked for, if it passes and nothing fails.
@@ -102,7 +105,7 @@ fn way_on(context: &Context, guide: &Guide, standing: &Standing, mut told: Strin
     }
     if let Some((chapter, exercise)) = current {
         let before = guide.before(&context.root, chapter, exercise, &standing.earlier);
-        told += &lesson_advice(context, chapter, exercise, standing.now.current_stage(exercise), &before);
+        told += &lesson_advice(context, chapter, exercise, standing.now.stage_to_work_on(exercise), &before, "");
     }
     // What is said of a solved exercise may have named the lesson.
     if is_at_the_end && !told.contains(LESSON_COMMAND) { told + &last_lesson() } else { told }
@@ -149,7 +152,7 @@ pub(super) fn solved(context: &Context, guide: &Guide, summary: &Summary, is_tol
 
 /// The file to edit. An exercise with layers has two, on a line each.
 pub(super) fn file(context: &Context, exercise: &Exercise) -> String {
-    Source::Exercises.file_names(context, &exercise.id).join("\n      ")
+    Source::Exercises.file_names(context, &exercise.id).join("\n             ")
 }
 
 pub(super) fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
@@ -164,28 +167,47 @@ pub(super) fn advice(
     before: &[Reading],
 ) -> String {
     let Some((chapter, exercise)) = context.course.exercise(&result.id) else { return String::new() };
-    let stage = view.map(|view| view.stage());
+    let paint = context.paint;
     if result.status == ExerciseStatus::NotStarted {
-        return lesson_advice(context, chapter, exercise, stage, before);
+        return lesson_advice(context, chapter, exercise, view.map(|view| view.stage()), before, "");
     }
-    let id = &exercise.id;
-    let step = match stage {
-        Some(_) => format!("`{}` teaches this stage", lesson(chapter, exercise, stage)),
-        None => format!("then `cargo xtask check {id}`"),
-    };
-    let first = guide::read_first(before);
-    format!("next: {}\n{first}      {step}\n      stuck? `cargo xtask hint {id}`\n", file(context, exercise))
+    let next = format!("{}{}", edit(context, exercise, ""), guide::read_first(paint, before));
+    let hint = format!("{}   cargo xtask hint {}\n", paint.dim("hint:"), exercise.id);
+    match view {
+        Some(view) if view.is_task() => format!("{next}{}{}\n", lessons(context, &view), view.status()),
+        Some(view) => format!("{next}{}{hint}{}\n", lessons(context, &view), view.status()),
+        None => format!("{next}{} {}\n{hint}", paint.dim("lesson:"), lesson(chapter, exercise, None)),
+    }
 }
 
-fn lesson_advice(
+/// The lesson of the stage at hand, and then that of an earlier stage whose promise is broken.
+pub(super) fn lessons(context: &Context, view: &StageView<'_>) -> String {
+    let command = |stage: Staged<'_>| format!("cargo xtask lesson {}", stage.target());
+    let earlier = view.earlier_stage().map(|stage| format!("        {} (stage {})\n", command(stage), stage.number));
+    format!("{} {}\n{}", context.paint.dim("lesson:"), command(view.stage()), earlier.unwrap_or_default())
+}
+
+/// The line that says which file to edit. `part` says how much of the exercise is asked for.
+pub(crate) fn edit(context: &Context, exercise: &Exercise, part: &str) -> String {
+    format!("{}   edit {}{part}\n", context.paint.dim("next:"), file(context, exercise))
+}
+
+/// The file of an exercise that is not begun, and what to read for it.
+pub(super) fn lesson_advice(
     context: &Context,
     chapter: &Chapter,
     exercise: &Exercise,
     stage: Option<Staged<'_>>,
     before: &[Reading],
+    part: &str,
 ) -> String {
-    let first = guide::read_first(before);
-    format!("next: {}\n{first}      `{}` teaches it\n", file(context, exercise), lesson(chapter, exercise, stage))
+    let first = guide::read_first(context.paint, before);
+    format!(
+        "{}{first}{} {}\n",
+        edit(context, exercise, part),
+        context.paint.dim("lesson:"),
+        lesson(chapter, exercise, stage)
+    )
 }
 
 fn welcome(context: &Context, guide: &Guide, chapter: &Chapter, exercise: &Exercise) -> String {

@@ -3,8 +3,7 @@
 use report::CheckResult;
 use serde::Serialize;
 
-use super::guide::Pointer;
-use super::{MAX_LINES, story};
+use super::{MAX_LINES, failed_check, lesson_line, story_of, viewport};
 use crate::Context;
 use crate::supervise::grade::PIPE_COLUMNS;
 use crate::system::wrap;
@@ -18,38 +17,37 @@ const USEFUL_LINES: usize = 14;
 /// A story as a person reads it in a pipe, and its size.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Measured {
-    /// The story, in at most [`MAX_LINES`] lines if it can be.
+    /// The story.
     pub text: String,
     /// How many lines it needs with one useful drawing.
     pub lines: usize,
-    /// Its widest line. The commands at its end don't count: they have to stay in one piece.
+    /// Its widest line. Commands and paths don't count: they have to stay in one piece.
     pub columns: usize,
     /// How many steps it takes.
     pub steps: usize,
+    /// Whether `watch` shows its headline and its `◀` without scrolling, in a terminal of 80x24.
+    pub opens_on_the_failure: bool,
 }
 
 impl Measured {
     /// The story of a check of the exercise `id`. `context` must be [plain](Context::plain).
     pub fn of(context: &Context, id: &str, check: &CheckResult) -> Self {
-        let text = story::within(context, id, check, MAX_LINES, Pointer::Command);
+        let told = |check| story_of(context, id, check, []).body().below(&failed_check(context.paint, id, check));
+        let body = told(check);
+        let text = format!("{body}{}", lesson_line(context, id, check));
         let mut least = CheckResult { printed: String::new(), ..check.clone() };
         if let Some(example) = &mut least.counterexample {
-            let useful = std::mem::take(&mut example.screen.shorter_diagrams)
-                .into_iter()
-                .rfind(|it| it.lines.len() >= USEFUL_LINES);
+            let sizes = std::mem::take(&mut example.screen.shorter_diagrams);
+            let useful = sizes.into_iter().rfind(|it| it.lines.len() >= USEFUL_LINES);
             example.diagram = useful.unwrap_or(std::mem::take(&mut example.diagram));
             example.screen.held = report::Text::default();
         }
-        let drawings =
-            least.counterexample.iter_mut().flat_map(|it| [Some(std::mem::take(&mut it.diagram)), it.intervals.take()]);
-        let drawn: usize =
-            drawings.flatten().filter(|it| !it.is_empty()).map(|it| it.lines.len() + 1).max().unwrap_or(0);
-        let lines =
-            story::within(context, id, &least, MAX_LINES.saturating_sub(drawn), Pointer::Command).lines().count()
-                + drawn;
-        let columns = text.lines().filter(|line| !line.contains(" cargo xtask ")).map(wrap::columns).max().unwrap_or(0);
+        let lines = told(&least).to_string().lines().count();
+        let is_copied = |line: &&str| line.contains(" cargo xtask ") || line.contains("--> ");
+        let columns = text.lines().filter(|line| !is_copied(line)).map(wrap::columns).max().unwrap_or(0);
         let steps = check.counterexample.as_ref().map_or(0, |example| example.schedule.len());
-        Measured { text, lines, columns, steps }
+        let opens_on_the_failure = viewport::on_a_small_screen(&body).opens_on_the_failure();
+        Measured { text, lines, columns, steps, opens_on_the_failure }
     }
 
     /// What it has too much of, such as `12 steps`; empty if it fits.
@@ -69,8 +67,9 @@ mod tests {
 
     #[test]
     fn a_story_that_is_too_long_says_in_what() {
-        let excess =
-            |steps, lines, columns| Measured { text: String::new(), lines, columns, steps }.excess().join(", ");
+        let excess = |steps, lines, columns| {
+            Measured { text: String::new(), lines, columns, steps, opens_on_the_failure: true }.excess().join(", ")
+        };
         assert_eq!(excess(8, 50, 80), "");
         assert_eq!(excess(9, 51, 81), "9 steps, 51 lines, 81 columns");
     }

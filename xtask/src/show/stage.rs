@@ -1,49 +1,31 @@
-//! The stage at hand: where one is, its promises, one story, and the sentences of a stage that is new.
+//! The stage at hand: its task if it has just opened, or else its failing checks and one story.
 
 use std::fmt::Write as _;
 
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
-use super::{
-    MAX_LINES, causes, check_to_explain, guide, is_broken_elsewhere, note, promise_line, prose, story_in_watch,
-    story_within, undecided, with_notes_below_title, wrapped,
-};
+use super::story::Story;
+use super::verdict::Verdict;
+use super::{Body, asides, cause_notes, causes, check_mark, check_to_explain, labelled, prose, undecided};
 use crate::Context;
+use crate::course::Staged;
 use crate::course::contract::Contract;
 use crate::course::progress::Standing;
 use crate::course::stage::Subject;
-use crate::course::{Exercise, Staged};
-use crate::supervise::grade::notes::NoteKind;
-
-/// The stage whose lesson a story names, or none for the whole lesson. If the bug may belong to another stage, also a
-/// sentence that says so.
-pub(super) fn lesson_of<'c>(exercise: &'c Exercise, check: &CheckResult) -> (Option<Staged<'c>>, Option<String>) {
-    match exercise.subject_of(check) {
-        None => (None, None),
-        Some(Subject::Own(stage)) => (Some(stage), None),
-        Some(Subject::Earlier(stage)) => (
-            Some(stage),
-            Some(format!("The promise is from stage {}, but newer code may have broken it.", stage.number)),
-        ),
-        Some(Subject::AnyUpTo(stage)) => {
-            (None, Some(format!("The cause may be in any stage up to stage {}.", stage.number)))
-        }
-    }
-}
 
 /// The result of an exercise with stages, for a person.
 pub struct StageView<'a> {
     context: &'a Context,
     result: &'a ExerciseResult,
     /// The first stage that is not known to pass. If only earlier stages were asked for, it has no verdicts.
-    stage: Staged<'a>,
+    failing: Staged<'a>,
+    /// The highest stage that the learner has reached, among those that were asked for. It is never before `failing`.
+    at_hand: Staged<'a>,
     /// The stages that pass with this check, and did not with the one before it.
     gained: Vec<Staged<'a>>,
-    /// Whether this check is known to be the first that reaches the stage.
+    /// Whether the stage at hand was reached with this very source.
     is_new: bool,
-    /// The stage that was at hand before this check, if that is a later one.
-    reached: Option<Staged<'a>>,
 }
 
 impl<'a> StageView<'a> {
@@ -51,7 +33,7 @@ impl<'a> StageView<'a> {
     pub fn of(context: &'a Context, result: &'a ExerciseResult, standing: Option<&Standing>) -> Option<Self> {
         let (_, exercise) = context.course.exercise(&result.id)?;
         let earlier = standing.map(|standing| standing.earlier.current_stage(exercise));
-        let stage = match result.stages.iter().find(|stage| !stage.passed) {
+        let failing = match result.stages.iter().find(|stage| !stage.passed) {
             Some(_) if result.status == ExerciseStatus::DoesNotCompile && earlier.flatten().is_some() => earlier??,
             Some(failed) => exercise.stage(&failed.name)?,
             None => exercise.stage(&result.stages.last()?.name)?.next()?,
@@ -60,160 +42,152 @@ impl<'a> StageView<'a> {
             |it: &Staged<'_>| earlier.is_none_or(|earlier| earlier.is_some_and(|open| open.number <= it.number));
         let passed = result.stages.iter().filter(|it| it.passed).filter_map(|it| exercise.stage(&it.name));
         let gained: Vec<Staged<'a>> = passed
-            .filter(|it| it.number < stage.number && (was_open(it) || result.status == ExerciseStatus::Passed))
+            .filter(|it| it.number < failing.number && (was_open(it) || result.status == ExerciseStatus::Passed))
             .collect();
-        let reached = earlier.flatten().filter(|it| it.number > stage.number);
-        Some(StageView { context, result, stage, is_new: standing.is_some() && !gained.is_empty(), reached, gained })
+        let reached = standing.and_then(|standing| standing.now.reached_stage(exercise)).map_or(0, |it| it.number);
+        let number = reached.min(result.stages.len()).max(failing.number);
+        let at_hand = exercise.staged().nth(number - 1)?;
+        let is_new =
+            number == failing.number && standing.is_some_and(|standing| standing.now.has_just_reached(at_hand));
+        Some(StageView { context, result, failing, at_hand, gained, is_new })
     }
 
     /// The stage at hand.
     pub fn stage(&self) -> Staged<'a> {
-        self.stage
+        self.at_hand
     }
 
-    /// `stage 2 of 6: Ask again`, and the points.
-    pub fn status(&self) -> String {
-        let paint = self.context.paint;
+    /// `raft, stage 2 of 5: Replicate`.
+    pub fn title(&self) -> String {
+        format!("{}, {}", self.result.id, self.at_hand.heading())
+    }
+
+    /// The points, or that the code does not compile.
+    pub fn points(&self) -> String {
         let points = self.result.points;
-        let state = match self.result.status {
-            ExerciseStatus::DoesNotCompile => paint.bad("does not compile"),
-            _ if points.possible == self.stage.exercise.points() => {
+        match self.result.status {
+            ExerciseStatus::DoesNotCompile => self.context.paint.bad("does not compile"),
+            _ if points.possible == self.at_hand.exercise.points() => {
                 format!("{} of {} points", points.earned, points.possible)
             }
             _ => format!("{} of the {} points asked for", points.earned, points.possible),
-        };
-        format!("{}  ({state})", paint.strong(&self.stage.heading()))
+        }
     }
 
-    /// All there is to say. The story is always there. Sentences that were shown before, and warnings, are there only if
-    /// all fits this many lines.
-    pub fn body(&self, room: usize) -> String {
-        let mut out = causes(self.context.paint, self.result);
+    /// The [`title`](Self::title) and the [`points`](Self::points).
+    pub fn status(&self) -> String {
+        format!("{} ({})", self.context.paint.strong(&self.title()), self.points())
+    }
+
+    /// All there is to say, except for the next step. Of the compiler's messages, only this many lines are shown.
+    pub fn body(&self, compiler_lines: usize) -> Body {
+        let paint = self.context.paint;
         if self.result.status == ExerciseStatus::DoesNotCompile {
-            let room = room.saturating_sub(out.lines().count());
-            return out + &self.compiler(room);
+            return Body::from(causes(paint, self.result) + &self.compiler(compiler_lines));
         }
-        out += &self.gains();
-        let sentences = self.sentences();
-        let promises = self.promises(self.failure());
-        let told = match self.failure() {
-            Some(check) => format!("\n{}", story_within(self.context, &self.result.id, check, MAX_LINES)),
-            None => self.missing(),
+        let head = self.checks() + &asides(paint, self.result) + "\n";
+        let Some(check) = self.failure() else {
+            let verdict = self.task() + &self.missing();
+            return Body { verdict, is_task: true, ..Body::from(head + &causes(paint, self.result)) };
         };
-        let left =
-            |parts: &[&String]| room.saturating_sub(parts.iter().map(|part| part.lines().count()).sum::<usize>());
-        if self.is_new || told.lines().count() <= left(&[&out, &sentences, &promises]) {
-            out += &sentences;
-        }
-        out.extend([promises, told]);
-        out.extend(self.warnings().filter(|warnings| warnings.lines().count() <= left(&[&out])));
-        out
+        let mut verdict = if self.is_new {
+            Verdict::of_task(paint, self.task(), check)
+        } else {
+            Verdict::of_failure(paint, Some(self.at_hand.exercise), check, Some(self.at_hand))
+        };
+        self.fallback()
+            .iter()
+            .map(String::as_str)
+            .chain(cause_notes(self.result))
+            .for_each(|it| verdict.add_note(paint, it));
+        let gains = if self.is_new { String::new() } else { self.gains(&self.gained) };
+        Story { context: self.context, id: &self.result.id, check, verdict, is_whole: false }
+            .body()
+            .below(&(gains + &head))
     }
 
-    /// The [`status`](Self::status) for `watch`, with the time that the check `took`.
-    pub fn status_in_watch(&self, took: &str) -> String {
-        format!("{} {}", self.status(), self.context.paint.dim(&format!("({took})")))
-    }
-
-    /// The [`body`](Self::body) for `watch`, which shows the top of it and scrolls. A new stage opens with what it asks, and
-    /// with its lesson. After that, a failure comes first, however long its story is: only its [`preface`](Self::preface) is
-    /// above it. `room` matters only if there is no story.
-    pub fn body_in_watch(&self, room: usize) -> String {
-        let Some(check) = self.failure() else { return self.body(room) };
-        let story = story_in_watch(self.context, &self.result.id, check, MAX_LINES);
-        let story = with_notes_below_title(&story, &causes(self.context.paint, self.result));
-        let rest = self.promises(None) + &self.warnings().unwrap_or_default();
-        if !self.is_new {
-            return format!("{}{story}\n{}{rest}", self.preface().unwrap_or_default(), self.sentences());
-        }
-        let lesson = guide::press(self.context);
-        let why = self.context.paint.dim("Your code does not do that yet:");
-        format!("{}{}  To read its lesson, {lesson}.\n\n  {why}\n\n{story}\n{rest}", self.gains(), self.sentences())
-    }
-
-    /// The next step in a few words, for a screen that is too short for [`next_in_watch`](Self::next_in_watch).
-    pub fn next_in_short(&self) -> String {
-        match self.failure() {
-            Some(_) if self.is_new => format!("Next: press {}, read, edit, and save.", guide::LESSON_KEY),
-            _ => "Next: edit the file above, and save it.".to_owned(),
-        }
-    }
-
-    /// The next step, for somebody whose saves are checked.
-    pub fn next_in_watch(&self) -> String {
-        format!("\nnext: edit the file above, and save it\n      {} for the lesson\n", guide::press(self.context))
+    /// Whether the body ends with a task, and not with a failure.
+    pub fn is_task(&self) -> bool {
+        self.result.status != ExerciseStatus::DoesNotCompile && (self.is_new || self.failure().is_none())
     }
 
     /// The stage that teaches the promise whose story is told, if that is an earlier one.
     pub fn earlier_stage(&self) -> Option<Staged<'a>> {
-        lesson_of(self.stage.exercise, self.failure()?).0.filter(|it| it.number < self.stage.number)
+        let stage = match self.at_hand.exercise.subject_of(self.failure()?)? {
+            Subject::Own(stage) | Subject::Earlier(stage) | Subject::AnyUpTo(stage) => stage,
+        };
+        (stage.number < self.at_hand.number).then_some(stage)
     }
 
-    /// The check of this stage whose story is told.
+    /// The check whose story is told.
     fn failure(&self) -> Option<&'a CheckResult> {
         check_to_explain(self.result).filter(|check| self.has(check))
     }
 
-    /// What to know before the story: that the learner has fallen back, or else what works already in a first stage. A later
-    /// stage has the stages before it to show that.
-    fn preface(&self) -> Option<String> {
-        let paint = self.context.paint;
-        let number = self.stage.number;
-        if let Some(Staged { number: reached, .. }) = self.reached {
-            let said =
-                format!("You had reached stage {reached}, so your latest change has probably broken stage {number}.");
-            return Some(wrapped(paint, &said, "  ") + "\n");
-        }
-        let checks = self.result.checks.iter().filter(|check| number == 1 && self.has(check));
-        let mut kept = checks.filter(|check| check.holds() && !is_broken_elsewhere(self.result, check));
-        let first = sentence(&kept.next()?.name);
-        let others = match kept.count() {
-            0 => String::new(),
-            count => paint.dim(&format!(" (and {count} more)")),
-        };
-        Some(format!("  {} {first}{others}\n\n", paint.good("✓")))
-    }
-
-    fn warnings(&self) -> Option<String> {
-        let warnings = self.result.notes.iter().find(|note| NoteKind::of(note) == NoteKind::Warnings)?;
-        Some(format!("\n{}", note(self.context.paint, warnings)))
-    }
-
     fn has(&self, check: &CheckResult) -> bool {
-        self.stage.checks().any(|its| its.name == check.name)
+        self.failing.checks().any(|its| its.name == check.name)
     }
 
-    fn gains(&self) -> String {
-        let points: u32 = self.gained.iter().map(|stage| stage.points()).sum();
-        let points = format!("{points} point{}", if points == 1 { "" } else { "s" });
-        let said = match &self.gained[..] {
-            [] => return String::new(),
-            [one] => format!("✓ Stage {} passes: {} ({points}).", one.number, one.stage.title),
-            [first, second] => format!("✓ Stages {} and {} pass ({points}).", first.number, second.number),
-            [first, .., last] => format!("✓ Stages {} to {} pass ({points}).", first.number, last.number),
-        };
-        format!("  {}\n\n", self.context.paint.good(&said))
+    /// What it means that a stage before the one at hand fails.
+    fn fallback(&self) -> Option<String> {
+        let (failing, reached) = (self.failing.number, self.at_hand.number);
+        (failing < reached).then(|| {
+            format!(
+                "Stage {failing} passed when you reached stage {reached}, so check what you have changed since. Later \
+                 stages are not checked until it passes again."
+            )
+        })
     }
 
-    fn sentences(&self) -> String {
-        let id = &self.result.id;
-        let contract =
-            self.context.course.exercise(id).map(|(chapter, _)| Contract::read(&self.context.root, &chapter.id, id));
-        let Some(sentences) = contract.as_ref().and_then(|contract| contract.sentences(self.stage)) else {
-            return String::new();
-        };
+    /// How many checks of the failing stage don't hold, and a line for each of them.
+    fn checks(&self) -> String {
         let paint = self.context.paint;
-        format!("  {}\n{}\n", paint.dim(&format!("Stage {} asks:", self.stage.number)), prose(paint, sentences))
+        let (number, all) = (self.failing.number, self.failing.checks().count());
+        let ran = || self.result.checks.iter().filter(|check| self.has(check));
+        let holds = |name: &str| ran().any(|check| check.name == name && check.holds());
+        let open = Vec::from_iter(self.failing.checks().filter(|check| !holds(&check.name)));
+        let count = match (open.len(), all) {
+            (1, 1) if self.is_task() => format!("stage {number} has one check"),
+            (open, _) if self.is_task() => format!("stage {number} has {all} checks, with {open} to go"),
+            (_, 1) => format!("the check of stage {number} fails"),
+            (2, 2) => format!("both checks of stage {number} fail"),
+            (open, _) if open == all => format!("all {all} checks of stage {number} fail"),
+            (1, _) => format!("1 of {all} checks fails in stage {number}"),
+            (open, _) => format!("{open} of {all} checks fail in stage {number}"),
+        };
+        let mut out = format!("{} {count}\n", paint.strong(&format!("{}:", self.result.id)));
+        for name in open.iter().map(|check| &check.name) {
+            let result = ran().find(|check| check.name == *name).filter(|_| !self.is_task());
+            let mark = result.map_or_else(|| paint.dim("·"), |check| check_mark(paint, check));
+            let is_shown = open.len() > 1 && self.failure().is_some_and(|check| check.name == *name);
+            let line = sentence(name) + if is_shown { " (shown below)" } else { "" };
+            out += &labelled(paint, "    ", 0, &line).replacen("    ", &format!("  {mark} "), 1);
+        }
+        out + &undecided::legend(paint, ran().filter(|_| !self.is_task()), self.failure())
     }
 
-    /// The promises of the stage with their verdicts. `told` is the check whose story directly follows them.
-    fn promises(&self, told: Option<&CheckResult>) -> String {
-        let line = |name: &str| match self.result.checks.iter().find(|check| check.name == name) {
-            Some(check) => promise_line(self.context.paint, self.result, check),
-            None => format!("  {} {}\n", self.context.paint.dim("·"), sentence(name)),
+    /// A line for these stages, which have passed, and an empty line; or else nothing.
+    fn gains(&self, stages: &[Staged<'_>]) -> String {
+        let said = match stages {
+            [] => return String::new(),
+            [one] => format!("✓ Stage {} passed: {}", one.number, one.stage.title),
+            [first, second] => format!("✓ Stages {} and {} passed", first.number, second.number),
+            [first, .., last] => format!("✓ Stages {} to {} passed", first.number, last.number),
         };
-        let lines: String = self.stage.checks().map(|check| line(&check.name)).collect();
-        lines + &undecided::legend(self.context.paint, self.result.checks.iter().filter(|check| self.has(check)), told)
+        format!("{}\n\n", self.context.paint.good(&said))
+    }
+
+    /// What has passed, and what the failing stage asks.
+    fn task(&self) -> String {
+        let Context { root, course, paint } = self.context;
+        let Staged { exercise, stage, number } = self.failing;
+        let contract =
+            course.exercise(&exercise.id).map(|(chapter, _)| Contract::read(root, &chapter.id, &exercise.id));
+        let sentences = contract.as_ref().and_then(|contract| contract.sentences(self.failing));
+        let previous = Vec::from_iter(exercise.staged().filter(|it| self.is_new && it.number + 1 == number));
+        let gains = self.gains(if self.gained.is_empty() { &previous } else { &self.gained });
+        let headline = paint.strong(&format!("→ Your task in stage {number}: {}", stage.title));
+        format!("{gains}{headline}\n{}", sentences.map_or_else(String::new, |sentences| prose(*paint, sentences)))
     }
 
     /// The `todo!()` that this stage has run into. Those of later stages may stay.
@@ -230,7 +204,7 @@ impl<'a> StageView<'a> {
                 "the `todo!()`",
                 1,
             );
-            format!("\n{}", wrapped(self.context.paint, &format!("Write this next: {what}"), "  "))
+            labelled(self.context.paint, "  to write  ", 0, &what)
         })
     }
 

@@ -44,8 +44,9 @@ pub fn summary(
         is_checked && (request.selection.explicit || !task.is_done(&standing.earlier))
     };
     let step = early_end(context, followed, &standing.now, is_news) + &step;
+    let gap = if focus.is_some_and(|result| result.status != ExerciseStatus::NotStarted) { "" } else { "\n" };
     let foot =
-        format!("{step}\n{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
+        format!("{step}{gap}{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
     let ends_here = |result: &ExerciseResult| followed.completes_a_task(result);
     super::results(context, request, summary, Some(standing), focus, &ends_here, &foot) + &foot
 }
@@ -179,9 +180,16 @@ fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, standin
 
 fn next_step(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
     let Some(next) = followed.next(progress) else { return end(context, followed) };
-    let file = next::file(context, next.task.exercise);
-    let first = guide::read_first(&before(context, followed, next, progress));
-    format!("next: {file}{}\n{first}      `{}` teaches it\n", next.task.part(), lesson(followed, next, progress))
+    let Task { chapter, exercise, .. } = next.task;
+    let stage = followed.current_stage(exercise, progress);
+    next::lesson_advice(
+        context,
+        chapter,
+        exercise,
+        stage,
+        &before(context, followed, next, progress),
+        &next.task.part(),
+    )
 }
 
 /// What to read before the lesson of a task.

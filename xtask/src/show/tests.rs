@@ -39,33 +39,85 @@ fn broken() -> ExerciseResult {
 }
 
 #[test]
-fn a_story_answers_in_the_order_in_which_one_asks() {
+fn a_story_ends_with_its_verdict_and_its_lesson() {
     let exercise = broken();
     let told = story(&context(), &exercise, &exercise.checks[0]);
     let expected = "\
-flaky_rpc: A reply comes  broken
+flaky_rpc: the check “A reply comes” does not pass
 
-  no reply came
+your code printed:
+  my own print
 
+replay: cargo xtask replay flaky_rpc/a_reply_comes@1.0.all.00
+page:   .faultlines/stories/flaky_rpc/a_reply_comes.html
+
+given:  the first request is lost
+
+client ──▶ server
+
+✗ Broken promise: A reply comes
+  No reply came.
   expected  a reply
   actual    first line
             second line
 
-  what it takes
-    the first request is lost
-
   read → 1 ├──┤
 
-  client ──▶ server
-
-  your code printed
-    my own print
-
-  again:  cargo xtask replay flaky_rpc/a_reply_comes@1.0.all.00
-  page:   .faultlines/stories/flaky_rpc/a_reply_comes.html
-  lesson: cargo xtask lesson ch01#flaky_rpc
+lesson: cargo xtask lesson ch01#flaky_rpc
 ";
     assert_eq!(told, expected);
+}
+
+/// The body for `watch` of the made-up failure, after this change to it.
+fn changed(change: impl FnOnce(&mut CheckStatus, &mut Counterexample)) -> Body {
+    let mut exercise = broken();
+    let CheckResult { status, counterexample, .. } = &mut exercise.checks[0];
+    change(status, counterexample.as_mut().expect("a broken promise has a story"));
+    story_and_verdicts(&context(), &exercise)
+}
+
+#[test]
+fn a_panic_has_its_source_line_below_its_message_and_no_expected_value() {
+    let body = changed(|status, example| {
+        *status = CheckStatus::Panicked;
+        example.happened = "Panic in n2's on_timer: oops".to_owned();
+        example.intervals = Some(Text::plain(" --> a.rs:1:1\n1 │ panic!(\"oops\")\n  │ ^^^^^^"));
+    });
+    assert_eq!(body.verdict, "✗ Panic in n2's on_timer: oops\n   --> a.rs:1:1\n  1 │ panic!(\"oops\")\n    │ ^^^^^^\n");
+}
+
+#[test]
+fn the_value_of_a_verdict_is_never_cut() {
+    let body = changed(|_, example| example.actual = format!("{}the end", "a long list, ".repeat(300)));
+    assert!(body.verdict.ends_with(" end\n") && body.verdict.matches("list,").count() == 300, "{body}");
+}
+
+#[test]
+fn the_other_nodes_move_above_the_trace_if_they_would_push_its_end_off_a_small_screen() {
+    let with_states = |lines: usize| {
+        changed(|_, example| {
+            example.diagram = Text::plain("0  gives up ◀");
+            example.screen.held =
+                Text::plain(&format!("state of n1:\n{}state of n2: accused", "  a field\n".repeat(lines)));
+        })
+    };
+    assert_eq!(with_states(1).states, "\nstate of n1:\n  a field\nstate of n2: accused\n\n");
+    let crowded = with_states(12);
+    assert_eq!(crowded.states, "\nstate of n2: accused\n\n");
+    assert!(crowded.above.contains("state of n1:") && viewport::ends_on_a_small_screen(&crowded), "{crowded}");
+}
+
+#[test]
+fn the_tallest_diagram_that_is_not_too_long_is_shown_and_none_is_cut() {
+    let rows = |heights: &[usize]| {
+        let mut sizes = heights.iter().map(|height| Text::plain(&"a row\n".repeat(*height)));
+        let body = changed(|_, example| {
+            example.diagram = sizes.next().unwrap();
+            example.screen.shorter_diagrams = sizes.collect();
+        });
+        body.events.lines().count()
+    };
+    assert_eq!([rows(&[40, 20, 9]), rows(&[40, 35]), rows(&[40])], [20, 35, 40]);
 }
 
 /// What follows `cargo xtask lesson` in the story of a check that has ended like this on a run of this promise.
@@ -75,7 +127,9 @@ fn lesson_named(id: &str, check: &str, status: CheckStatus, promise: &str) -> St
     (failed.name, failed.status) = (check.to_owned(), status);
     failed.replay = Some(format!("{id}/{promise}@1.0.all.00"));
     let told = story(&context(), &exercise, &exercise.checks[0]);
-    told.split_once("  lesson: cargo xtask lesson ").expect("a story names its lesson").1.to_owned()
+    let (verdict, lesson) = told.split_once("lesson: cargo xtask lesson ").expect("a story names its lesson");
+    let remarks = verdict.lines().filter(|line| line.contains(" stage ")).map(|line| format!("{}\n", line.trim()));
+    lesson.to_owned() + &remarks.collect::<String>()
 }
 
 #[test]
@@ -85,7 +139,7 @@ fn a_story_names_the_stage_of_its_promise_and_says_if_that_is_an_earlier_one() {
     assert_eq!([named(own, own), named(general, own)], ["flaky_rpc/budget\n"; 2]);
     assert_eq!(
         named(general, "a_call_tries_until_its_deadline"),
-        "flaky_rpc/stop\n          The promise is from stage 3, but newer code may have broken it.\n"
+        "flaky_rpc/stop\n✗ Broken promise from stage 3: A call tries until its deadline\n"
     );
 }
 
@@ -97,7 +151,7 @@ fn a_story_names_no_stage_for_a_promise_that_sums_up_the_exercise() {
         ("raft", "the_earlier_promises_hold_through_crashes", 4),
         ("raft", "commands_are_applied_again_after_the_last_fault", 5),
     ] {
-        let expected = format!("ch07#{id}\n          The cause may be in any stage up to stage {stage}.\n");
+        let expected = format!("ch07#{id}\nnote      The cause may be in any stage up to stage {stage}.\n");
         assert_eq!(lesson_named(id, check, CheckStatus::Violated, check), expected);
     }
 }
@@ -119,7 +173,7 @@ fn what_several_promises_have_to_say_is_said_once() {
         exercise.checks.push(CheckResult { name: name.to_owned(), ..exercise.checks[0].clone() });
     }
     let told = details(&context(), &exercise);
-    assert!(told.contains("Also:\n\n  Another one  broken\n  A third  broken\n    no reply came\n"), "{told}");
+    assert!(told.contains("shown below:\n\n  Another one  broken\n  A third  broken\n    no reply came\n"), "{told}");
 }
 
 #[test]
@@ -128,7 +182,7 @@ fn an_entry_of_several_lines_stays_below_its_heading() {
     let example = exercise.checks[0].counterexample.as_mut().expect("a broken promise has a story");
     example.schedule = vec!["the value\n{\n  7\n}".to_owned()];
     let told = details(&context(), &exercise);
-    assert!(told.contains("  what it takes\n    the value\n    {\n      7\n    }\n"), "{told}");
+    assert!(told.contains("given:  the value\n        {\n          7\n        }\n"), "{told}");
 }
 
 #[test]
@@ -138,7 +192,7 @@ fn of_many_entries_those_that_differ_in_numbers_are_counted() {
     example.schedule = (1..=20).map(|client| format!("client {client} asks")).collect();
     example.schedule.insert(1, "n1 crashes".to_owned());
     let told = details(&context(), &exercise);
-    let expected = "  what it takes\n    client 1 asks, and 19 more like it\n    n1 crashes\n\n";
+    let expected = "given:  client 1 asks, and 19 more like it\n        n1 crashes\n\n";
     assert!(told.contains(expected), "{told}");
 }
 
@@ -148,8 +202,8 @@ fn only_the_first_story_is_told_whole_and_the_others_in_a_sentence() {
     exercise.checks.push(CheckResult { name: "another_one".to_owned(), ..exercise.checks[0].clone() });
     let told = details(&context(), &exercise);
     assert_eq!(told.matches("client ──▶ server").count(), 1);
-    assert_eq!(told.matches("what it takes").count(), 1);
-    assert!(told.contains("Also:\n\n  Another one  broken\n    no reply came\n"), "{told}");
+    assert_eq!(told.matches("given:").count(), 1);
+    assert!(told.contains("shown below:\n\n  Another one  broken\n    no reply came\n"), "{told}");
     assert!(told.contains("cargo xtask check flaky_rpc/another_one"));
     assert!(told.contains("a page for each story:  .faultlines/stories/flaky_rpc\n"), "{told}");
 }
@@ -160,8 +214,8 @@ fn what_was_seen_to_break_is_told_before_what_has_no_verdict() {
     let unclear = CheckResult::new("an_earlier_one", CheckStatus::Undecided, "No verdict");
     exercise.checks.insert(0, unclear);
     let told = details(&context(), &exercise);
-    assert!(told.contains("what it takes"), "{told}");
-    assert!(told.contains("Also:\n\n  An earlier one  undecided\n"), "{told}");
+    assert!(told.contains("given:"), "{told}");
+    assert!(told.contains("shown below:\n\n  An earlier one  undecided\n"), "{told}");
 }
 
 #[test]
@@ -173,8 +227,8 @@ fn the_word_undecided_is_explained_wherever_it_is_printed() {
     let context = context();
     let mut exercise = broken();
     exercise.checks.push(CheckResult::new("it_is_retried", CheckStatus::Undecided, "Nothing was lost. Try more."));
-    explains(&story_and_verdicts(&context, &exercise));
-    explains(details(&context, &exercise).split_once("Also:").unwrap().1);
+    explains(&story_and_verdicts(&context, &exercise).to_string());
+    explains(details(&context, &exercise).split_once("shown below:").unwrap().1);
     exercise.checks.remove(0);
     explains(&first_story(&context, &exercise));
     assert_eq!(details(&context, &exercise).matches("Undecided means").count(), 1);
@@ -199,12 +253,10 @@ fn who_has_solved_the_last_exercise_is_told_what_that_is() {
 }
 
 #[test]
-fn between_two_saves_the_story_comes_before_the_list() {
+fn between_two_saves_the_list_comes_before_the_story() {
     let told = story_and_verdicts(&context(), &broken());
-    assert!(
-        told.starts_with("flaky_rpc: A reply comes  broken\n") && told.ends_with("✗ A reply comes  broken\n"),
-        "{told}"
-    );
+    assert!(told.above.starts_with("flaky_rpc\n  ✗ A reply comes  broken\n"), "{told}");
+    assert!(told.verdict.starts_with("✗ Broken promise: A reply comes\n"), "{told}");
 }
 
 #[test]
@@ -235,7 +287,7 @@ mod stages {
 
     /// What `check` prints for the staged course, if these checks fail, each with a diagram of 80 rows and a shorter one.
     fn printed(target: &str, failed: &[&str], earlier: Progress, notes: &[&str]) -> String {
-        let scratch = Scratch::new(&format!("show-{}-{}-{}", target.replace('/', "-"), failed.len(), notes.len()));
+        let scratch = Scratch::new(&format!("show-{:?}", std::thread::current().id()));
         scratch.write("harness/ch01/src/first/contract.rs", crate::course::contract::tests::SOURCE);
         let context = Context { root: scratch.0.clone(), course: staged_course(), paint: Paint::plain() };
         let selection = target::select(&context.course, &[target.to_owned()]).unwrap();
@@ -247,7 +299,6 @@ mod stages {
             story.diagram = Text::plain(&format!("ms  client\n{}the end ◀", "a row\n".repeat(80)));
             let shorter = format!("ms  client\n⋮ 70 rows\n{}the end ◀", "a row\n".repeat(10));
             story.screen.shorter_diagrams = vec![Text::plain(&shorter)];
-            story.actual = "a long list, ".repeat(300);
             story.expected = report::fine_print::with_reference("a reply", "Keys");
             if failed.contains(name) { check } else { CheckResult::new(*name, CheckStatus::Holds, "") }
         };
@@ -285,118 +336,72 @@ mod stages {
         parts
             .iter()
             .fold(text, |rest, part| rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in:\n{text}")).1);
-        let story =
-            text.lines().skip_while(|line| !line.starts_with("first: It ")).take_while(|it| !it.contains("lesson:"));
-        assert!(story.count() < MAX_LINES && text.lines().all(|line| wrap::columns(line) <= 80), "{text}");
+        assert!(text.lines().count() < MAX_LINES && text.lines().all(|line| wrap::columns(line) <= 80), "{text}");
+    }
+
+    /// The progress of a learner who has reached the second stage, and has edited the file since.
+    fn at_the_second_stage() -> Progress {
+        let mut json = serde_json::to_value(stopped_at_the_second_stage(Progress::default())).unwrap();
+        json["exercises"]["first"]["reached"]["opened_by"] = "an earlier source".into();
+        serde_json::from_value(json).unwrap()
     }
 
     #[test]
-    fn a_stage_that_is_reached_says_what_has_passed_and_what_it_asks() {
-        let text = printed("first", &["it_is_retried", "it_ends"], Progress::default(), &[]);
+    fn a_stage_that_has_just_opened_is_a_task_with_a_preview() {
         let parts = [
-            "first: stage 2 of 3: Ask again  (2 of 7 points)",
-            "✓ Stage 1 passes: Ask once (1 point).",
+            "first: stage 2 has 2 checks, with 1 to go\n  · It is retried\n",
+            "A preview of what your current code does",
+            "the end ◀\n\n✓ Stage 1 passed: Ask once\n\n→ Your task in stage 2: Ask again\n",
             "Send it again, in each of 1,200 calls",
-            "✗ It is retried",
-            "✓ It is paid once",
-            "no reply came",
-            "the end ◀",
-            "`cargo xtask lesson first/again`",
-            "ch01: 0 of 2 required exercises passed; to do: first, second\n0 of 2 chapters passed\n",
+            "  so far    no reply came\n  needed    a reply",
+            "lesson: cargo xtask lesson first/again\n",
+            "first, stage 2 of 3: Ask again (2 of 7 points)\n0 of 2 chapters passed\n",
         ];
-        has_in_order(&text, &parts);
-        assert!(!text.contains("It ends"), "{text}");
+        for earlier in [Progress::default(), stopped_at_the_second_stage(Progress::default())] {
+            let text = printed("first", &["it_is_retried", "it_ends"], earlier, &[]);
+            has_in_order(&text, &parts);
+            assert!(!text.contains("It ends") && !text.contains('✗') && !text.contains("hint:"), "{text}");
+        }
     }
 
     #[test]
-    fn in_watch_the_title_and_the_sentence_of_a_failure_come_before_everything_else() {
-        let scratch = Scratch::new("show-in-watch");
-        scratch.write("harness/ch01/src/first/contract.rs", crate::course::contract::tests::SOURCE);
-        let context = Context { root: scratch.0.clone(), course: staged_course(), paint: Paint::plain() };
-        let selection = target::select(&context.course, &["first".to_owned()]).unwrap();
-        let wanted = &selection.chapters[0].exercises[0];
-        let result = |name: &&str| match *name {
-            "it_is_retried" => CheckResult { name: name.to_string(), replay: None, ..broken().checks.remove(0) },
-            "it_is_paid_once" => CheckResult::new(*name, CheckStatus::Undecided, "Nothing was paid."),
-            _ => CheckResult::new(*name, CheckStatus::Holds, ""),
-        };
-        let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };
-        let mut exercise = grade::result_with_checks(wanted, "", true, outcome);
-        exercise.notes.push("line 3: a sleep".to_owned());
-        let score = Score::of(&context.course, &Progress::default(), &empty_sources());
-        let standing = Standing { earlier: Progress::default(), now: Progress::default(), score };
-        let view = StageView::of(&context, &exercise, Some(&standing)).unwrap();
-        let new = view.body_in_watch(40);
-        assert!(new.starts_with("  ✓ Stage 1 passes: Ask once (1 point).\n\n  Stage 2 asks:"), "{new}");
-        has_in_order(
-            &new,
-            &["To read its lesson, press e.", "It is retried  broken", "lesson: press e", "? It is paid once"],
-        );
-        assert!(view.status_in_watch("1 s").ends_with("(1 s)"));
-        assert_eq!(view.next_in_short(), "Next: press e, read, edit, and save.");
-        let standing = Standing { earlier: stopped_at_the_second_stage(Progress::default()), ..standing };
-        let body = StageView::of(&context, &exercise, Some(&standing)).unwrap().body_in_watch(40);
-        let top = "first: It is retried  broken\n\n  no reply came\n\n  note: line 3: a sleep\n\n  expected";
-        assert!(body.starts_with(top), "{body}");
-        has_in_order(&body, &["lesson:", "Stage 2 asks:", "? It is paid once", "Undecided means", "Nothing was paid."]);
-    }
-
-    /// The body that `watch` shows for the staged course, if only this check fails.
-    fn watched(course: crate::course::Course, failed: &str, earlier: Progress) -> String {
-        let context = Context { root: "nowhere".into(), course, paint: Paint::plain() };
-        let selection = target::select(&context.course, &["first".to_owned()]).unwrap();
-        let wanted = &selection.chapters[0].exercises[0];
-        let result = |name: &&str| {
-            let story = CheckResult { name: name.to_string(), replay: None, ..broken().checks.remove(0) };
-            if *name == failed { story } else { CheckResult::new(*name, CheckStatus::Holds, "") }
-        };
-        let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };
-        let exercise = grade::result_with_checks(wanted, "", true, outcome);
-        let score = Score::of(&context.course, &earlier, &empty_sources());
-        let standing = Standing { earlier, now: Progress::default(), score };
-        StageView::of(&context, &exercise, Some(&standing)).unwrap().body_in_watch(40)
-    }
-
-    #[test]
-    fn in_watch_a_first_stage_says_above_the_story_what_holds() {
-        let with_two_stages = || {
-            let mut course = staged_course();
-            let exercise = &mut course.chapters[0].exercises[0];
-            exercise.stages.remove(0);
-            exercise.checks.retain(|check| check.name != "it_is_sent");
-            course
-        };
-        let body = watched(with_two_stages(), "it_is_retried", Progress::default());
-        assert!(body.starts_with("  ✓ It is paid once\n\nfirst: It is retried  broken\n"), "{body}");
-        let body = watched(staged_course(), "it_is_sent", Progress::default());
-        assert!(body.starts_with("first: It is sent  broken\n"), "{body}");
-    }
-
-    #[test]
-    fn in_watch_who_falls_back_to_an_earlier_stage_is_told_so() {
-        let body = watched(staged_course(), "it_is_sent", stopped_at_the_second_stage(Progress::default()));
-        let said = "  You had reached stage 2, so your latest change has probably broken stage 1.\n\nfirst: It is sent";
-        assert!(body.starts_with(said), "{body}");
-    }
-
-    #[test]
-    fn a_long_story_keeps_its_cause_first_its_fine_print_and_its_end() {
-        let text = printed(
-            "first",
-            &["it_is_retried"],
-            stopped_at_the_second_stage(Progress::default()),
-            &["line 3: a sleep"],
-        );
+    fn a_failure_has_its_parts_in_one_order_and_each_pointer_once() {
+        let text = printed("first", &["it_is_retried"], at_the_second_stage(), &["line 3: a sleep"]);
         let parts = [
-            "note: line 3",
-            "first: It is sent  broken\n  found by the check: It is retried",
+            "first: 1 of 2 checks fails in stage 2\n  ✗ It is retried\n",
             "Fine print 1, Keys. Any length will do.",
-            "ms  client",
-            "⋮ 70 rows",
-            "the end ◀",
+            "replay: ",
+            "given:  ",
+            "ms  client\n⋮ 70 rows",
+            "the end ◀\n\n✗ Broken promise from stage 1: It is sent\n  No reply came.\n",
+            "  note      line 3: a sleep\n",
+            "next:   edit ",
+            "lesson: cargo xtask lesson first/again\n        cargo xtask lesson first/once (stage 1)\nhint:   ",
+            "first, stage 2 of 3: Ask again (5 of 7 points)\n0 of 2 chapters passed\n",
         ];
         has_in_order(&text, &parts);
-        assert!(!text.contains("passes"), "{text}");
+        assert_eq!(
+            ["@1.0.all.00", "first/again", "Send it again"].map(|it| text.matches(it).count()),
+            [1, 1, 0],
+            "{text}"
+        );
+    }
+
+    #[test]
+    fn a_slip_that_breaks_an_earlier_stage_leaves_the_learner_at_the_stage_reached() {
+        let text = printed("first", &["it_is_sent"], at_the_second_stage(), &["a", "note"]);
+        let parts = [
+            "first: the check of stage 1 fails\n",
+            "✗ Broken promise from stage 1: It is sent\n",
+            "Stage 1 passed when you reached stage 2",
+            "lesson: cargo xtask lesson first/again\n",
+            "first, stage 2 of 3: Ask again (",
+        ];
+        has_in_order(&text, &parts);
+        let mut after_a_reset = at_the_second_stage();
+        after_a_reset.start_over(&staged_course().chapters[0].exercises[0]);
+        let text = printed("first", &["it_is_sent"], after_a_reset, &["a", "note"]);
+        has_in_order(&text, &["✗ Broken promise: It is sent\n", "first, stage 1 of 3"]);
     }
 
     #[test]
@@ -420,13 +425,13 @@ mod stages {
     #[test]
     fn a_stage_that_is_named_and_passes_leads_to_the_next() {
         let text = printed("first/again", &[], stopped_at_the_second_stage(Progress::default()), &[]);
-        has_in_order(&text, &["✓ Stages 1 and 2 pass (4 points).", "Stage 3 asks:", "Stop.", "lesson first/stop"]);
+        has_in_order(&text, &["✓ Stages 1 and 2 passed", "→ Your task in stage 3", "Stop.", "lesson first/stop"]);
     }
 
     #[test]
     fn a_stage_that_is_named_does_not_hide_an_earlier_one_that_fails() {
         let text = printed("first/2", &["it_is_sent"], Progress::default(), &[]);
-        has_in_order(&text, &["first: stage 1 of 3", "✗ It is sent"]);
+        has_in_order(&text, &["✗ It is sent", "first, stage 1 of 3"]);
         assert!(!text.contains("Stage 3"), "{text}");
     }
 }

@@ -105,7 +105,7 @@ fn an_exercise_that_lacks_one_function_is_begun_and_the_function_is_named() {
     assert_ne!(lacking, solution, "the solution still has the place for the gap of this test");
     checkout.write(FLAKY_RPC, lacking);
     let ran = checkout.run(&["check", "flaky_rpc"]).exits(1);
-    assert!(ran.stdout.contains("Write this next: `a key of"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("to write  `a key of"), "{}", ran.stdout);
     let ran = checkout.run(&["check", "flaky_rpc", "--all"]).exits(1);
     assert!(ran.stdout.contains("a `todo!()` in `new_key` (line"), "{}", ran.stdout);
     assert!(!ran.stdout.contains("not started"), "{}", ran.stdout);
@@ -338,7 +338,7 @@ fn what_stands_on_a_log_can_be_put_on_ones_own() {
     checkout.write("exercises/ch07-consensus/src/raft_snapshot.rs", picky);
     let ran = checkout.run(&on_mine).exits(1);
     assert!(ran.stdout.contains("too long"), "{}", ran.stdout);
-    let again = ran.stdout.lines().find_map(|line| line.trim().strip_prefix("again:  cargo xtask "));
+    let again = ran.stdout.lines().find_map(|line| line.trim().strip_prefix("replay: cargo xtask "));
     let again: Vec<&str> = again.expect("a failure can be played again").split(' ').collect();
     let ran = checkout.run(&again).exits(1);
     assert!(ran.stdout.contains("too long"), "{}", ran.stdout);
@@ -376,7 +376,7 @@ fn a_failing_schedule_can_be_replayed_and_a_mended_one_passes() {
     let result = checkout.grade();
     let failing = result.checks.iter().find_map(|check| check.replay.clone()).expect("a promise is broken");
     let ran = checkout.run(&["replay", &failing]).exits(1);
-    assert!(ran.stdout.contains("what it takes"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("given:"), "{}", ran.stdout);
     // Only the test is on the standard output, so that it can be appended to the file. `prove` compiles such tests.
     let ran = checkout.run(&["replay", &failing, "--as-test"]).exits(0);
     assert!(ran.stdout.starts_with("\n#[test]\n") && ran.stdout.ends_with("\n}\n"), "{}", ran.stdout);
@@ -415,11 +415,14 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
         assert!(trace["traceEvents"].as_array().is_some_and(|all| all.len() > events), "{trace}");
     }
     let shown = checkout.run(&["check", "flaky_rpc"]).exits(1).stdout;
-    assert!(shown.contains("  page:   .faultlines/stories/flaky_rpc/"), "{shown}");
+    assert!(shown.contains("\npage:   .faultlines/stories/flaky_rpc/"), "{shown}");
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
     let passed = checkout.run(&["check", "flaky_rpc"]).exits(0).stdout;
     assert!(!checkout.root.join(".faultlines/stories/flaky_rpc").exists());
-    assert!(passed.contains("next: exercises/ch01-what-is-a-distributed-system/src/chatty_reads.rs"), "{passed}");
+    assert!(
+        passed.contains("next:   edit exercises/ch01-what-is-a-distributed-system/src/chatty_reads.rs"),
+        "{passed}"
+    );
 }
 
 #[test]

@@ -14,8 +14,8 @@ fn told(checkout: &Checkout, program: &str, parts: &[&str]) -> String {
     parts
         .iter()
         .fold(said.as_str(), |rest, part| rest.split_once(part).unwrap_or_else(|| panic!("no `{part}` in:\n{said}")).1);
-    let is_title = |line: &str| line.starts_with("flaky_rpc: ") && !line.starts_with("flaky_rpc: stage");
-    let story = said.lines().skip_while(|line| !is_title(line)).take_while(|line| !line.starts_with("  lesson:"));
+    let story =
+        said.lines().skip_while(|line| !line.starts_with("replay:")).take_while(|line| !line.starts_with("next:"));
     assert!(story.count() < 50, "{said}");
     said
 }
@@ -25,24 +25,30 @@ fn told(checkout: &Checkout, program: &str, parts: &[&str]) -> String {
 fn each_right_step_is_paid_and_leads_to_the_next() {
     let checkout = Checkout::of_a_learner();
     let first = [
-        "stage 2 of 6: Ask again  (2 of 21 points)",
-        "✓ Stage 1 passes",
-        "Stage 2 asks:",
+        "✓ Stage 1 passed",
+        "→ Your task in stage 2: Ask again",
         "lesson flaky_rpc/ask_again",
+        "stage 2 of 6: Ask again (2 of 21 points)",
     ];
     let said = told(&checkout, include_str!("steps/random-key-only.txt"), &first);
     assert!(!said.contains("The deadline holds"), "{said}");
     assert!(checkout.run(&["hint"]).exits(0).stdout.starts_with("flaky_rpc, stage 2 of 6"));
     checkout.run(&["check", "flaky_rpc/ask_once"]).exits(0);
     checkout.run(&["check", "flaky_rpc/2"]).exits(1);
-    told(&checkout, include_str!("steps/no-await.txt"), &["stage 2 of 6", "`.await` is missing", "error[E0599]"]);
-    told(&checkout, include_str!("steps/loop-and-timeout.txt"), &["stage 3 of 6", "(8 of 21", "✓ Stage 2 passes"]);
+    told(&checkout, include_str!("steps/no-await.txt"), &["`.await` is missing", "error[E0599]", "stage 2 of 6"]);
+    told(&checkout, include_str!("steps/loop-and-timeout.txt"), &["✓ Stage 2 passed", "stage 3 of 6", "(8 of 21"]);
     told(
         &checkout,
         include_str!("steps/deadline-without-backoff.txt"),
-        &["stage 4 of 6", "(12 of 21", "✓ Stage 3 passes"],
+        &["✓ Stage 3 passed", "stage 4 of 6", "(12 of 21"],
     );
-    told(&checkout, include_str!("steps/retry-after-overflows.txt"), &["stage 6 of 6", "(20 of 21", "overflow"]);
+    told(&checkout, include_str!("steps/retry-after-overflows.txt"), &["overflow", "stage 6 of 6", "(20 of 21"]);
+
+    let slip = ["✗ Broken promise from stage 2", "Stage 2 passed when you reached stage 6", "flaky_rpc, stage 6 of 6"];
+    told(&checkout, include_str!("steps/random-key-only.txt"), &slip);
+    assert!(checkout.run(&["hint"]).exits(0).stdout.starts_with("flaky_rpc, stage 6 of 6"));
+    checkout.run(&["reset", "flaky_rpc"]).exits(0);
+    told(&checkout, include_str!("steps/random-key-only.txt"), &["flaky_rpc, stage 2 of 6"]);
 }
 
 #[test]
@@ -74,7 +80,7 @@ fn json_and_all_judge_every_stage() {
 #[ignore = "push tier: compiles a copy of the course"]
 fn a_sleep_in_real_time_is_named_before_the_compiler_runs_and_is_not_waited_for() {
     let checkout = Checkout::fresh();
-    told(&checkout, include_str!("steps/thread-sleep.txt"), &["`std::thread::sleep`", "your code waits in real time"]);
+    told(&checkout, include_str!("steps/thread-sleep.txt"), &["waits in real time", "`std::thread::sleep`"]);
     let early = checkout.run(&["check", "flaky_rpc"]).stderr;
     assert!(
         early.split_once("compiling").is_some_and(|(before, _)| before.contains("`std::thread::sleep`")),
@@ -84,10 +90,10 @@ fn a_sleep_in_real_time_is_named_before_the_compiler_runs_and_is_not_waited_for(
 
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
-fn a_future_that_is_only_warned_of_gets_its_note_before_the_story() {
+fn a_future_that_is_only_warned_of_gets_its_note_in_the_verdict() {
     let checkout = Checkout::fresh();
     let program = include_str!("steps/thread-sleep.txt").replace("std::thread::sleep", "tokio::time::sleep");
-    told(&checkout, &program, &["`.await` is missing, so this call does nothing", "✗ "]);
+    told(&checkout, &program, &["◀", "`.await` is missing, so this call does nothing"]);
 }
 
 #[test]
@@ -95,7 +101,7 @@ fn a_future_that_is_only_warned_of_gets_its_note_before_the_story() {
 fn the_warm_up_comes_first_and_holds_nobody_back() {
     let checkout = Checkout::fresh();
     checkout.write(&format!("exercises/{WARM_UP}"), checkout.read("harness/ch01/src/warm_up/specimens/stages/call.rs"));
-    assert!(checkout.run(&["check"]).exits(1).stdout.starts_with("warm_up: stage 2 of 3"));
+    assert!(checkout.run(&["check"]).exits(1).stdout.contains("warm_up, stage 2 of 3"));
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
     let said = checkout.run(&["check"]).exits(1).stdout;
     assert!(said.contains("src/chatty_reads.rs") && said.contains("ch01: 1 of 3 required exercises passed"), "{said}");

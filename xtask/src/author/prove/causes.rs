@@ -127,7 +127,7 @@ fn compare(
 fn diagram_lines(context: &Context, failure: &CheckResult, text: &str) -> usize {
     let sizes =
         failure.counterexample.iter().flat_map(|it| [&it.diagram].into_iter().chain(&it.screen.shorter_diagrams));
-    sizes.filter(|it| text.contains(&context.paint.text(it, "  "))).map(|it| it.lines.len()).max().unwrap_or(0)
+    sizes.filter(|it| text.contains(&context.paint.text(it, ""))).map(|it| it.lines.len()).max().unwrap_or(0)
 }
 
 impl Causes {

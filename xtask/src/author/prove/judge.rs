@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use report::verdict::TITLE_OF_PANIC;
 use report::{CheckResult, CheckStatus};
 use serde::Serialize;
 
@@ -103,8 +102,8 @@ fn ends_unmarked(check: &CheckResult) -> bool {
 }
 
 fn last_row_is_unmarked(diagram: &str) -> bool {
-    // The line of a panic, or the loops of a missed deadline, follow the rows after a blank line.
-    let rows = diagram.lines().take_while(|line| !line.is_empty() && *line != TITLE_OF_PANIC);
+    // The state of a node may follow the rows after a blank line.
+    let rows = diagram.lines().take_while(|line| !line.is_empty());
     // The head of an arrow touches its line, and the mark stands alone.
     rows.last().is_some_and(|last| last.split_whitespace().all(|word| word != "◀"))
 }
@@ -295,10 +294,10 @@ mod tests {
 
     #[test]
     fn only_the_rows_of_a_diagram_need_the_mark() {
-        let panic = "the line that panics\n  7 │ version -= 1;";
-        assert!(!last_row_is_unmarked(panic));
-        assert!(!last_row_is_unmarked(&format!("5  ● your code panics ◀\n\n{panic}")));
-        assert!(last_row_is_unmarked(&format!("5  │◀──── answer\n\n{panic}")));
+        let state = "state of n1: version: 0";
+        assert!(!last_row_is_unmarked(""));
+        assert!(!last_row_is_unmarked(&format!("5  ● your code panics ◀\n\n{state}")));
+        assert!(last_row_is_unmarked(&format!("5  │◀──── answer\n\n{state}")));
     }
 
     #[test]

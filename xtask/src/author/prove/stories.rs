@@ -45,6 +45,8 @@ struct Story {
     notes: BTreeSet<String>,
     /// The story as it is printed; empty if the check holds.
     text: String,
+    /// Whether `watch` shows its headline and its `◀` without scrolling, in a terminal of 80x24.
+    opens_on_the_failure: bool,
     /// How many steps its short run has, if it is told by one.
     short_run_steps: Option<usize>,
 }
@@ -114,10 +116,11 @@ pub fn audit(
         let short_run_steps = outcome.checks.iter().find(|it| outcome.whole_failure(it).is_some()).and_then(steps_of);
         let Outcome { checks, flaws, notes, .. } = outcome;
         let exercise = specimen.guest.exercise.clone();
-        let text = checks.iter().find(|it| !it.holds()).map(|it| Measured::of(context, &exercise, it).text);
+        let measured = checks.iter().find(|it| !it.holds()).map(|it| Measured::of(context, &exercise, it));
+        let (text, opens_on_the_failure) = measured.map(|it| (it.text, it.opens_on_the_failure)).unwrap_or_default();
         let bug = mutant.bug.clone();
         let mutant = mutant.name.clone();
-        Story { exercise, mutant, bug, flaws, notes, text: text.unwrap_or_default(), short_run_steps }
+        Story { exercise, mutant, bug, flaws, notes, text, opens_on_the_failure, short_run_steps }
     };
     Ok(Stories { schema: SCHEMA, stories: mutants.iter().zip(outcomes).map(story).collect() })
 }
@@ -159,6 +162,15 @@ impl Stories {
                 );
             }
         }
+        let mut lines = Vec::from_iter(self.stories.iter().map(|story| story.text.lines().count()));
+        lines.sort_unstable();
+        if let Some(median) = lines.get(lines.len().saturating_sub(1) / 2) {
+            let in_view = self.stories.iter().filter(|story| story.opens_on_the_failure).count();
+            let _ = writeln!(
+                out,
+                "at 80x24, {in_view} stories open with their headline and their ◀; the median has {median} lines"
+            );
+        }
         let counts = StoryRule::ALL.map(count).join(", ");
         out + &format!("{} mutants; stories that break each rule: {counts}\n", self.stories.len())
     }
@@ -182,6 +194,7 @@ mod tests {
                 .collect(),
             notes: BTreeSet::new(),
             text: String::new(),
+            opens_on_the_failure: true,
             short_run_steps: None,
         };
         let stories = [&[][..], &[StoryRule::Rows], &[StoryRule::Title, StoryRule::Rows]].map(story).into();

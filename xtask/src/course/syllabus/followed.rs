@@ -133,9 +133,9 @@ impl<'c> Followed<'c> {
         exercise.staged().nth(asked.max(passed) - 1)
     }
 
-    /// The stage to work on: the first that does not pass, but none after the [last](Followed::last_stage).
+    /// The stage to work on: the highest that was reached, but none after the [last](Followed::last_stage).
     pub fn current_stage(&self, exercise: &'c Exercise, progress: &Progress) -> Option<Staged<'c>> {
-        let stages = [progress.current_stage(exercise), self.last_stage(exercise, progress)];
+        let stages = [progress.stage_to_work_on(exercise), self.last_stage(exercise, progress)];
         stages.into_iter().flatten().min_by_key(|stage| stage.number)
     }
 

@@ -48,7 +48,7 @@ pub(super) fn next_in<'c>(
 
 /// The lines below a section.
 pub(super) fn way_on(context: &Context, chapter: &Chapter, next: Option<&Exercise>, progress: &Progress) -> String {
-    let lesson = |it: &Exercise| progress.current_stage(it).map_or_else(|| it.id.clone(), Staged::target);
+    let lesson = |it: &Exercise| progress.stage_to_work_on(it).map_or_else(|| it.id.clone(), Staged::target);
     let next = next.map_or_else(|| "check".to_owned(), |exercise| format!("lesson {}", lesson(exercise)));
     let whole = context.paint.dim(&format!("The whole chapter: cargo xtask lesson {}", chapter.id));
     format!("{whole}\nNext:              cargo xtask {next}")

@@ -9,7 +9,7 @@ use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use super::{STAGE_LINES, Shown};
+use super::Shown;
 use crate::Context;
 use crate::show::deep;
 use crate::supervise::grade::deep::{Control, Coverage, DeepCheck, Ending};
@@ -105,16 +105,15 @@ impl Background {
             (None, Some(Ending::Nothing(coverage))) => deep::nothing_found(paint, id, *coverage) + "\n",
             (None, Some(Ending::Fault(why))) => deep::fault(paint, why) + "\n",
             (None, Some(Ending::Found(bug))) => {
-                return Shown {
-                    status: deep::bug_status(paint, id),
-                    body: deep::bug(context, id, bug, STAGE_LINES),
-                    next: "Next: fix it and save, or press n.".to_owned(),
-                    earlier_lesson: None,
-                };
+                let next = format!(
+                    "{}   fix it and save, and the deep check looks again; or press n to go on",
+                    paint.dim("next:")
+                );
+                return Shown { next, ..Shown::new(deep::bug_status(paint, id), deep::bug(context, id, bug)) };
             }
             (None, None) => String::new(),
         };
-        Shown { body: above + &result.body, ..result.clone() }
+        Shown { body: result.body.clone().below(&above), ..result.clone() }
     }
 }
 

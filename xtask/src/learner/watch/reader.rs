@@ -56,9 +56,9 @@ impl Watch<'_> {
         }
     }
 
-    /// Goes to the top of the page that the model shows.
+    /// Opens the page that the model shows.
     pub(super) fn turn(&mut self) {
-        self.scroll = 0;
+        self.scroll = None;
         self.reader.laid_out = None;
         if self.model.view() == View::Lesson(0) {
             self.reader.pages = self.pages();
@@ -77,7 +77,7 @@ impl Watch<'_> {
             return [text].into_iter().chain(chapter_page::practice(root, chapter)).collect();
         }
         let before = if self.reader.unread.is_empty() { self.before() } else { self.reader.unread.clone() };
-        let stages = [self.progress.current_stage(exercise), self.last_stage()];
+        let stages = [self.progress.stage_to_work_on(exercise), self.last_stage()];
         let stage = stages.into_iter().flatten().min_by_key(|stage| stage.number);
         let own = stage.map_or_else(|| exercise.id.clone(), Staged::target);
         before.iter().map(|it| it.target().to_owned()).chain([own]).chain(self.result.earlier_lesson.clone()).collect()
@@ -105,10 +105,10 @@ impl Watch<'_> {
         Some(Shown::new(self.context.paint.dim(&format!("lesson {target}{status}")), text))
     }
 
-    /// Shows the top of a result that has changed, unless the learner is in the middle of a lesson.
+    /// Opens a result that has changed, unless the learner is in the middle of a lesson.
     pub(super) fn scroll_to_result(&mut self) {
         if !matches!(self.model.view(), View::Lesson(_) | View::FinePrint) {
-            self.scroll = 0;
+            self.scroll = None;
         }
     }
 }

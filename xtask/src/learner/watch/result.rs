@@ -3,27 +3,33 @@
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
 use super::model::Scope;
-use super::{STAGE_LINES, Watch, request};
+use super::{Watch, request};
 use crate::course::Staged;
 use crate::course::lookup::Pair;
 use crate::course::progress::Standing;
 use crate::show::guide::{self, Pointer};
-use crate::show::{self, StageView};
+use crate::show::{self, Body, StageView};
+
+/// How many lines of the compiler's messages are shown.
+const COMPILER_LINES: usize = 40;
 
 /// The last result, ready to show.
 #[derive(Clone, Debug, Default)]
 pub struct Shown {
+    /// The exercise and its stage, if the result is about a stage.
+    pub title: Option<String>,
+    pub points: String,
     pub status: String,
-    pub body: String,
-    /// The next step in a few words, for when the end of the body is out of sight; empty if there is none.
+    pub body: Body,
+    /// The lines that say what to do next; empty if the body does.
     pub next: String,
     /// The lesson of an earlier stage, if the story is about a promise of that one.
     pub earlier_lesson: Option<String>,
 }
 
 impl Shown {
-    pub fn new(status: String, body: String) -> Self {
-        Shown { status, body, ..Shown::default() }
+    pub fn new(status: String, body: impl Into<Body>) -> Self {
+        Shown { status, body: body.into(), ..Shown::default() }
     }
 }
 
@@ -35,15 +41,21 @@ impl Watch<'_> {
                 let (status, body) = show::syllabus::in_watch(&self.context, followed, &standing.now, only);
                 return Shown::new(format!("{status} {}", paint.dim(&format!("({took})"))), body);
             }
+            let edit = show::edit(&self.context, self.pair().1, "");
             if let Some(view) = StageView::of(&self.context, only, Some(standing)) {
+                let lesson =
+                    view.is_task().then(|| format!("{} {}\n", paint.dim("lesson:"), guide::press(&self.context)));
                 return Shown {
-                    status: view.status_in_watch(took),
-                    body: view.body_in_watch(STAGE_LINES) + &view.next_in_watch(),
-                    next: view.next_in_short(),
+                    title: Some(view.title()),
+                    points: format!("{} {}", view.points(), paint.dim(&format!("({took})"))),
+                    status: String::new(),
+                    body: view.body(COMPILER_LINES),
+                    next: lesson.unwrap_or_default() + &edit,
                     earlier_lesson: view.earlier_stage().map(Staged::target),
                 };
             }
-            return Shown::new(show::status(paint, self.pair().1, only, took), self.body(only));
+            let next = if only.status == ExerciseStatus::Passed { String::new() } else { edit };
+            return Shown { next, ..Shown::new(show::status(paint, self.pair().1, only, took), self.body(only)) };
         }
         let request = request(&self.context, &[]).expect("no target is wrong when there is none");
         let status = format!("The whole course, checked in {took}.");
@@ -51,26 +63,25 @@ impl Watch<'_> {
             Some(followed) => show::syllabus::summary(&self.context, &request, summary, standing, followed),
             None => show::summary(&self.context, &request, summary, Some(standing)),
         };
-        Shown::new(status, body)
+        // Like a terminal after `check`, the page shows the end.
+        let (above, last) = body.trim_end().rsplit_once('\n').unwrap_or(("", &body));
+        Shown::new(status, Body { verdict: last.to_owned(), ..Body::from(format!("{above}\n")) })
     }
 
-    fn body(&self, result: &ExerciseResult) -> String {
+    fn body(&self, result: &ExerciseResult) -> Body {
         let paint = self.context.paint;
         let details = show::story_and_verdicts(&self.context, result);
         match result.status {
             ExerciseStatus::Passed => {
                 let solution = format!("   {} the reference solution beside yours", paint.strong("s"));
                 let solution = if self.has_solutions { solution.as_str() } else { "" };
-                format!(
-                    "{}{} next exercise{solution}\n\n{details}",
-                    self.achieved(self.pair(), Pointer::Key),
-                    paint.strong("n")
-                )
+                let achieved = self.achieved(self.pair(), Pointer::Key);
+                details.below(&format!("{achieved}{} next exercise{solution}\n\n", paint.strong("n")))
             }
-            ExerciseStatus::NotStarted => format!(
-                "Open the file named above in your editor; every save is checked here.\nTo read its lesson, {}.\n\n{details}",
+            ExerciseStatus::NotStarted => details.below(&format!(
+                "Open the file named below in your editor; every save is checked here.\nTo read its lesson, {}.\n\n",
                 guide::press(&self.context)
-            ),
+            )),
             _ => details,
         }
     }

@@ -1,28 +1,29 @@
-//! The page that `watch` draws: a head, a body that scrolls, and the keys.
+//! The page that `watch` draws: a head, a body that scrolls, the next step, and the keys.
 //!
-//! A result may be longer than the screen. What a learner needs first (which exercise, which promise broke) is at its
-//! top, so the page never scrolls by itself: it is cut to the screen, and the arrow keys move through it.
+//! A result may be longer than the screen. The [viewport](crate::show::viewport) decides where it opens, and the arrow
+//! keys move through it.
 
 use crate::Paint;
+use crate::show::Body;
+use crate::show::viewport::{Viewport, Visible};
 use crate::system::fold;
+use crate::system::printed::without_ansi;
 use crate::system::wrap::columns;
 
 /// What is on the page.
 #[derive(Debug)]
 pub struct Screen<'s> {
-    /// The exercise.
-    pub exercise: &'s str,
-    /// The exercise's title.
+    /// The exercise, and its stage or its title.
     pub title: &'s str,
-    /// The exercise's file, relative to the root.
-    pub file: &'s str,
+    /// What stands at the end of the first row, such as the points.
+    pub points: &'s str,
     /// The progress bar of the course.
     pub bar: &'s str,
-    /// What is going on, or how it went; in a line.
+    /// What is going on, or how it went, unless the body says so.
     pub status: &'s str,
     /// The text that scrolls.
-    pub body: &'s str,
-    /// What to do next, in a few words. It is shown as long as the end of the body is out of sight.
+    pub body: &'s Body,
+    /// The lines that say what to do next. They are always in view.
     pub next: &'s str,
     /// The keys that mean something now.
     pub keys: &'s [(char, &'s str)],
@@ -48,25 +49,11 @@ pub struct Page {
     pub window: usize,
 }
 
-/// Lines of the head and of the foot, with the blank lines that set them apart.
-const HEAD_ROWS: usize = 5;
-const FOOT_ROWS: usize = 2;
+/// The rows of the title, the rule and the keys.
+const FRAME_ROWS: usize = 3;
 
-/// A row of the body.
-struct Row {
-    text: String,
-    /// Whether it follows the row above without a line break. The terminal then wraps the line itself, and copies it as one.
-    continues: bool,
-}
-
-/// The rows of a line. A command or a path stays one line, because the learner will copy it.
-fn rows(line: &str, width: usize) -> Vec<Row> {
-    let is_copied = crate::system::invocation::as_typed(line)
-        .contains(&format!("{} ", crate::system::invocation::name()))
-        || line.contains(".faultlines");
-    let pieces = if is_copied { fold::for_copying(line, width) } else { fold::between_words(line, width) };
-    pieces.into_iter().enumerate().map(|(nth, text)| Row { text, continues: is_copied && nth > 0 }).collect()
-}
+/// The body keeps this many rows, even if the status or the next step lose some for it.
+const MIN_WINDOW: usize = 2;
 
 /// Whether a line of the page ends at the right edge. Erasing to the end of the line would then erase its last character.
 pub fn ends_at_the_edge(line: &str, width: usize) -> bool {
@@ -74,53 +61,57 @@ pub fn ends_at_the_edge(line: &str, width: usize) -> bool {
 }
 
 impl Screen<'_> {
-    /// Draws the page for a terminal of that size, the body from line `scroll` on.
-    pub fn draw(&self, paint: Paint, size: Size, scroll: usize) -> Page {
-        let body: Vec<Row> = self.body.trim_end().lines().flat_map(|line| rows(line, size.columns)).collect();
-        let window = size.rows.saturating_sub(HEAD_ROWS + FOOT_ROWS).max(1);
-        let scroll = scroll.min(body.len().saturating_sub(window));
-        let seen = &body[scroll..body.len().min(scroll + window)];
-        let mut lines = self.head(paint, size.columns);
-        for (nth, row) in seen.iter().enumerate() {
+    /// Draws the page for a terminal of that size. The body is shown from row `scroll` on, or else where it opens.
+    pub fn draw(&self, paint: Paint, size: Size, scroll: Option<usize>) -> Page {
+        let mut spare = size.rows.saturating_sub(FRAME_ROWS + MIN_WINDOW);
+        let mut rows_of = |text: &str| {
+            let rows =
+                Vec::from_iter(text.lines().flat_map(|line| fold::between_words(line, size.columns)).take(spare));
+            spare -= rows.len();
+            rows
+        };
+        let status = if self.status.is_empty() { Vec::new() } else { rows_of(&format!("{}\n\n", self.status)) };
+        let next = rows_of(self.next);
+        let window = MIN_WINDOW + spare;
+        let viewport = Viewport::new(self.body, size.columns, window);
+        let scroll = scroll.map_or_else(|| viewport.opening(), |scroll| scroll.min(viewport.last_top()));
+        let Visible { rows, above, below } = viewport.visible(scroll);
+        let mut lines =
+            [vec![self.title_row(paint, size.columns), self.rule(paint, above, size.columns)], status].concat();
+        for (nth, row) in rows.iter().enumerate() {
             if row.continues && nth > 0 {
                 lines.last_mut().expect("the head has lines").push_str(&row.text);
             } else {
                 lines.push(row.text.clone());
             }
         }
-        lines.resize(lines.len() + window - seen.len(), String::new());
-        lines.push(self.more(paint, body.len().saturating_sub(scroll + window), scroll, size.columns));
+        lines.extend(
+            (below > 0).then(|| paint.dim(&cut(&format!("↓ {} (arrow keys, space)", more(below)), size.columns))),
+        );
+        lines.resize(lines.len() + window - rows.len() - usize::from(below > 0), String::new());
+        lines.extend(next);
         lines.push(self.foot(paint, size.columns));
         Page { text: lines.join("\n"), scroll, window }
     }
 
-    fn head(&self, paint: Paint, width: usize) -> Vec<String> {
-        let name = cut(&format!("{}  {}", self.exercise, self.title), width);
-        let gap = width.saturating_sub(columns(&name) + columns(self.bar));
-        let (first, rule) = if gap >= 2 {
-            (format!("{}{}{}", paint.strong(&name), " ".repeat(gap), self.bar), paint.dim(&"─".repeat(width)))
-        } else {
-            // Too narrow for both in a line.
-            let rule = "─".repeat(width.saturating_sub(columns(self.bar) + 1));
-            (paint.strong(&name), cut(format!("{rule} {}", self.bar).trim_start(), width))
-        };
-        // A long status takes the blank row below it. A further row would push the keys off the screen.
-        let mut status = fold::between_words(self.status, width);
-        status.resize(2, String::new());
-        [vec![first, paint.dim(&path_cut(self.file, width)), rule], status].concat()
+    /// The points are left out if they would take more than half of the row.
+    fn title_row(&self, paint: Paint, width: usize) -> String {
+        let points = columns(&without_ansi(self.points));
+        if points == 0 || 2 * points > width {
+            return paint.strong(&cut(self.title, width));
+        }
+        let title = cut(self.title, width - points - 2);
+        format!("{}{}{}", paint.strong(&title), " ".repeat(width - points - columns(&title)), self.points)
     }
 
-    /// The line below the body: how to see the rest of it, and the next step if that fits too.
-    fn more(&self, paint: Paint, below: usize, above: usize, width: usize) -> String {
-        let how = match (below, above) {
-            (0, 0) => return String::new(),
-            (0, _) => return paint.dim(&cut("↑ the arrow keys go back up", width)),
-            _ => format!("↓ {below} more {}: arrow keys, space", if below == 1 { "line" } else { "lines" }),
-        };
-        if self.next.is_empty() || columns(&how) + 2 + columns(self.next) > width {
-            return paint.dim(&cut(&how, width));
+    /// The line below the title. It says how many rows are out of sight above the body.
+    fn rule(&self, paint: Paint, above: usize, width: usize) -> String {
+        let left = if above > 0 { format!("── ↑ {} (arrow keys) ", more(above)) } else { String::new() };
+        match width.checked_sub(columns(&left) + 1 + columns(self.bar)) {
+            Some(gap) => format!("{} {}", paint.dim(&(left + &"─".repeat(gap))), self.bar),
+            None if above > 0 => paint.dim(&cut(&left, width)),
+            None => cut(self.bar, width),
         }
-        format!("{} {}", paint.dim(&format!("{how}.")), self.next)
     }
 
     /// As many keys as there is room for. The last one, which quits, is always among them.
@@ -138,13 +129,8 @@ impl Screen<'_> {
     }
 }
 
-/// A path without its first folders, if it is too long.
-fn path_cut(path: &str, width: usize) -> String {
-    let shorter = path.match_indices('/').map(|(at, _)| format!("…{}", &path[at..]));
-    std::iter::once(path.to_owned())
-        .chain(shorter)
-        .find(|path| columns(path) <= width)
-        .unwrap_or_else(|| cut(path, width))
+fn more(rows: usize) -> String {
+    format!("{rows} more {}", if rows == 1 { "line" } else { "lines" })
 }
 
 fn cut(text: &str, width: usize) -> String {
@@ -167,89 +153,68 @@ fn cut(text: &str, width: usize) -> String {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_command_is_left_for_the_terminal_to_wrap() {
-        let command = format!("again: cargo xtask replay {}", "t".repeat(50));
-        let body = format!("{command}\nafter");
-        let screen = Screen {
-            exercise: "e",
-            title: "",
-            file: "",
-            bar: "",
-            status: "",
-            body: &body,
-            next: "",
-            keys: &[('q', "quit")],
-        };
-        let page = screen.draw(Paint::plain(), SIZE, 0).text;
-        let filled = format!("{:60}{}", "again: cargo xtask replay", "t".repeat(50));
-        assert!(page.contains(&format!("\n{filled}\nafter\n")), "{page}");
-        assert_eq!(page.lines().count(), SIZE.rows - 1, "the command takes two rows");
-        assert!(ends_at_the_edge(&"x".repeat(120), 60) && !ends_at_the_edge(&command, 60) && !ends_at_the_edge("", 60));
-    }
+    const SIZE: Size = Size { columns: 60, rows: 10 };
 
-    const SIZE: Size = Size { columns: 60, rows: 12 };
-
-    fn screen(body: &str) -> Screen<'_> {
+    fn screen(body: &Body) -> Screen<'_> {
         Screen {
-            exercise: "flaky_rpc",
-            title: "The network is reliable",
-            file: "exercises/a.rs",
+            title: "flaky_rpc, stage 1 of 6: Ask once",
+            points: "1 of 21 points",
             bar: "[#-] 1 of 2 chapters",
-            status: "checking…",
+            status: "",
             body,
-            next: "",
+            next: "next:   edit a.rs\n",
             keys: &[('n', "next"), ('q', "quit")],
         }
     }
 
-    #[test]
-    fn the_page_fills_the_terminal_with_the_keys_at_the_bottom() {
-        let page = screen("one\ntwo").draw(Paint::plain(), SIZE, 0);
-        let lines: Vec<&str> = page.text.split('\n').collect();
-        assert_eq!(lines.len(), 12);
-        assert_eq!(lines[0], "flaky_rpc  The network is reliable      [#-] 1 of 2 chapters");
-        assert_eq!(lines[1], "exercises/a.rs");
-        assert_eq!(lines[3], "checking…");
-        assert_eq!(lines[5..8], ["one", "two", ""]);
-        assert_eq!(lines[11], "n next   q quit");
+    fn drawn(body: &Body, scroll: Option<usize>) -> Vec<String> {
+        screen(body).draw(Paint::plain(), SIZE, scroll).text.split('\n').map(str::to_owned).collect()
     }
 
     #[test]
-    fn a_long_body_is_cut_and_scrolls_to_its_end_and_no_further() {
-        let body = (0..9).map(|number| number.to_string()).collect::<Vec<_>>().join("\n");
-        let draw = |scroll| screen(&body).draw(Paint::plain(), SIZE, scroll);
-        let shown = |page: &Page| page.text.split('\n').skip(5).take(5).collect::<Vec<_>>().join("");
-        assert_eq!((shown(&draw(0)).as_str(), draw(0).window), ("01234", 5));
-        assert!(draw(0).text.contains("↓ 4 more lines"));
-        assert!(draw(3).text.contains("↓ 1 more line:"));
-        assert_eq!((shown(&draw(100)).as_str(), draw(100).scroll), ("45678", 4));
-        assert!(draw(100).text.contains("go back up"));
+    fn a_command_is_left_for_the_terminal_to_wrap() {
+        let command = format!("replay: cargo xtask replay {}", "t".repeat(50));
+        let lines = drawn(&Body::from(format!("{command}\nafter")), None);
+        assert_eq!(lines[2..4], [format!("{:60}{}", "replay: cargo xtask replay", "t".repeat(50)), "after".to_owned()]);
+        assert_eq!(lines.len(), SIZE.rows - 1, "the command takes two rows");
+        assert!(ends_at_the_edge(&"x".repeat(120), 60) && !ends_at_the_edge(&command, 60) && !ends_at_the_edge("", 60));
     }
 
     #[test]
-    fn below_a_body_that_is_cut_one_line_says_how_to_see_the_rest_and_what_to_do() {
-        let body = format!("the title\n{}", "a row\n".repeat(119));
-        let screen = Screen { next: "Next: read its lesson, edit, and save.", ..screen(&body) };
-        let draw = |columns| screen.draw(Paint::plain(), Size { columns, rows: 40 }, 0).text;
-        for columns in [80, 100] {
-            let page = draw(columns);
-            let lines: Vec<&str> = page.lines().collect();
-            assert_eq!((lines.len(), lines[HEAD_ROWS]), (40, "the title"));
-            assert_eq!(lines[38], "↓ 87 more lines: arrow keys, space. Next: read its lesson, edit, and save.");
+    fn a_failure_opens_at_its_verdict_with_the_next_step_and_the_keys_below_it() {
+        let body = Body {
+            above: "given: much\n".repeat(7),
+            lane_names: "ms  n1\n".to_owned(),
+            events: "1  a\n2  b\n3  c\n4  d ◀\n".to_owned(),
+            states: "\n".to_owned(),
+            verdict: "✗ Broken promise\n  It broke.\n".to_owned(),
+            is_task: false,
+        };
+        let expected = [
+            "flaky_rpc, stage 1 of 6: Ask once             1 of 21 points",
+            "── ↑ 9 more lines (arrow keys) ──────── [#-] 1 of 2 chapters",
+            "ms  n1",
+            "3  c",
+            "4  d ◀",
+            "",
+            "✗ Broken promise",
+            "  It broke.",
+            "next:   edit a.rs",
+            "n next   q quit",
+        ];
+        assert_eq!(drawn(&body, None), expected);
+        assert_eq!(drawn(&body, Some(100)), expected);
+        assert_eq!(drawn(&body, Some(0))[6..8], ["given: much", "↓ 10 more lines (arrow keys, space)"]);
+    }
+
+    #[test]
+    fn no_size_of_terminal_gets_more_rows_or_columns_than_it_has() {
+        let body = Body::from("a row of the body\n".repeat(30));
+        let screen = Screen { status: "a status of more than twenty-four columns", ..screen(&body) };
+        for (width, rows) in [(10, 5), (24, 5), (24, 9), (80, 24), (200, 60)] {
+            let page = screen.draw(Paint::plain(), Size { columns: width, rows }, Some(3)).text;
+            assert!(page.split('\n').count() == rows && page.lines().all(|line| columns(line) <= width), "{page}");
+            assert!(page.ends_with("q quit"), "{page}");
         }
-        assert_eq!(draw(60).lines().nth(38), Some("↓ 87 more lines: arrow keys, space"));
-    }
-
-    #[test]
-    fn a_narrow_terminal_gets_the_bar_on_its_own_line_and_whole_keys() {
-        let screen = |body| Screen { status: "a status of more than twenty-four columns", ..screen(body) };
-        let page = screen("body").draw(Paint::plain(), Size { columns: 24, rows: 4 }, 0);
-        let lines: Vec<&str> = page.text.split('\n').collect();
-        assert_eq!(lines[..3], ["flaky_rpc  The network …", "exercises/a.rs", "─── [#-] 1 of 2 chapters"]);
-        assert!(lines.iter().all(|line| columns(line) <= 24), "{lines:?}");
-        let page = screen("body").draw(Paint::plain(), Size { columns: 10, rows: 4 }, 0);
-        assert_eq!(page.text.split('\n').next_back(), Some("q quit"));
-        assert_eq!(page.text.lines().nth(1), Some("…/a.rs"));
     }
 }

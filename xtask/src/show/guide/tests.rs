@@ -154,7 +154,7 @@ fn who_takes_chapter_2_first_is_led_through_it_and_then_back() {
         let targets = |id| if is_named { vec![id] } else { Vec::new() };
         let mut learner = Learner::new();
         learner.solves("warm").solves("eight").is_led_to("rpc", &[]);
-        assert!(learner.checks(&["ch02"]).contains("read `cargo xtask lesson ch02/in_brief` first"));
+        assert!(learner.checks(&["ch02"]).contains("first:  cargo xtask lesson ch02/in_brief\n"));
         learner.solves("lamport").is_led_to("vector", &targets("lamport"));
         assert_eq!(learner.detour_after("lamport"), None);
         learner.is_led_to("vector", &[]);
@@ -180,7 +180,10 @@ fn who_passes_a_chapter_is_told_what_they_can_do_and_is_led_to_the_next_opening(
         let mut learner = Learner::new();
         learner.solves("rpc").solves("lamport").checks(&[]);
         let told = learner.solves("vector").is_led_to("own", targets);
-        assert!(told.contains(passed) && told.contains("read `cargo xtask lesson ch03` first"), "{told}");
+        assert!(
+            told.contains(passed) && told.contains("first:  cargo xtask lesson ch03 (it opens the chapter)"),
+            "{told}"
+        );
         assert!(told.ends_with("\n2 of 3 chapters passed\n"), "{told}");
         assert!(!learner.checks(&[]).contains("You have passed"));
         assert!(learner.checks(&["ch02"]).contains(passed));

@@ -89,7 +89,7 @@ fn counterexample(example: &Counterexample) -> Markup {
             }
         }
         @if !example.schedule.is_empty() {
-            h4 { "What it takes to make it fail" }
+            h4 { "Given" }
             ol.takes { @for entry in &example.schedule { li { (shown(entry)) } } }
         }
         @if let Some(intervals) = &example.intervals { (drawing("What clients did, in time", intervals)) }

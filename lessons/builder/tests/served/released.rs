@@ -52,7 +52,7 @@ fn a_released_file_of_solved_puzzles_is_read_and_loses_none_when_another_is_solv
     const FILE: &str = ".faultlines/puzzles.json";
     for file in recorded::all("puzzles.json") {
         let checkout = SmallCourse::new();
-        checkout.write(FILE, &recorded::text(&file));
+        checkout.write(FILE, recorded::text(&file));
         let book = checkout.serve();
         let script = book.get("/solved.js");
         assert_eq!(book.post_json("/solved", r#"["vote/twice"]"#).0, 204);

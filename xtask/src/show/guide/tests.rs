@@ -154,7 +154,7 @@ fn who_takes_chapter_2_first_is_led_through_it_and_then_back() {
         let targets = |id| if is_named { vec![id] } else { Vec::new() };
         let mut learner = Learner::new();
         learner.solves("warm").solves("eight").is_led_to("rpc", &[]);
-        assert!(learner.checks(&["ch02"]).contains("first:  cargo xtask lesson ch02/in_brief\n"));
+        assert!(learner.checks(&["ch02"]).contains("first:  cargo xtask lesson ch02/in_brief (it opens the chapter)"));
         learner.solves("lamport").is_led_to("vector", &targets("lamport"));
         assert_eq!(learner.detour_after("lamport"), None);
         learner.is_led_to("vector", &[]);

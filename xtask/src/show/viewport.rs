@@ -154,10 +154,15 @@ impl Viewport {
         (least..self.rows.len()).find(|top| top + self.capacity(*top) >= self.rows.len()).unwrap_or(least)
     }
 
-    /// An event begins with its time or its number, and a loop or a gap with its symbol. Other rows continue one.
+    /// An event begins with its time or its number, and a loop or a gap with its symbol. Other rows continue one, and
+    /// so does an indented row of a state.
     fn begins_an_event(&self, row: usize) -> bool {
         let begins = |first: char| first.is_ascii_digit() || matches!(first, '↺' | '⋮');
-        !self.events.contains(&row) || without_ansi(&self.rows[row].text).trim_start().starts_with(begins)
+        let text = without_ansi(&self.rows[row].text);
+        match row {
+            _ if self.events.contains(&row) => text.trim_start().starts_with(begins),
+            _ => row < self.events.start || !text.starts_with(' '),
+        }
     }
 }
 
@@ -218,6 +223,8 @@ mod tests {
         assert!(opened(&report(6, 2), 8).0.ends_with("state|✗ headline|value"));
         assert!(!Viewport::new(&report(6, 2), 80, 8).opens_on_the_failure());
         assert!(opened(&Body { is_task: true, ..report(1, 9) }, 8).0.starts_with("✗ headline"));
+        let long_state = Body { states: format!("state\n{}", "  a field\n".repeat(9)), ..report(0, 2) };
+        assert_eq!(opened(&long_state, 8).0, "✗ headline|value");
     }
 
     #[test]

@@ -58,6 +58,14 @@ fn numbers(story: &str) -> String {
     story.split(|letter: char| !letter.is_ascii_digit()).filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
+/// Whether a story has the numbers that were recorded: those of what is given, alone or after those of the verdict. Of
+/// a verdict, only the actual result is compared, because the wording of its sentence is free.
+fn has_recorded_numbers(story: &str, recorded: &str) -> bool {
+    let part = |label: &str| story.split_once(label).and_then(|(_, rest)| rest.split("\n\n").next()).expect(label);
+    let given = numbers(part("\ngiven: "));
+    recorded == given || recorded.ends_with(&format!("{} {given}", numbers(part("\n  actual "))))
+}
+
 /// The parts of a drawn token, except the fourth. The digest of a token that is printed today may be another one.
 fn without_digest(token: &str) -> Vec<&str> {
     token.split('.').enumerate().filter(|(index, _)| *index != 3).map(|(_, part)| part).collect()
@@ -82,7 +90,7 @@ fn a_token_of_each_form_shows_its_run() {
             let (check, _) = token.split_once('@').expect("it is a token");
             let lines = fs::read_to_string(stories.join(format!("{check}.jsonl"))).unwrap_or_default();
             assert_eq!(events(&lines), released.lines().collect::<Vec<_>>(), "{form}: {token}\n{said}");
-            assert!(numbers(&said).contains(&values), "{form}: {values}\n{said}");
+            assert!(values.is_empty() || has_recorded_numbers(&said, &values), "{form}: {values}\n{said}");
             // A whole check finds most of these failures too.
             assert!(!said.contains(WHOLE_CHECK), "{form}: {token}\n{said}");
             checkout.run(&["replay", &token, "--solutions"]).exits(0);

@@ -37,7 +37,7 @@ impl Case {
     fn is_found(&self, seed: u64) -> bool {
         let failure = |has_bug| catch_unwind(|| (self.check)(has_bug, seed)).err();
         let Some(story) = failure(true).and_then(|it| it.downcast::<String>().ok()) else { return false };
-        story.contains("violated") || story.contains("your code panicked") && failure(false).is_none()
+        story.contains("violated") || story.contains("panicked: ") && failure(false).is_none()
     }
 }
 

@@ -130,7 +130,8 @@ impl<'a> StageView<'a> {
 
     /// What it means that a stage before the one at hand fails.
     fn fallback(&self) -> Option<String> {
-        let (failing, reached) = (self.failing.number, self.at_hand.number);
+        let failing = self.failing.number;
+        let reached = self.at_hand.number;
         (failing < reached).then(|| {
             format!(
                 "Stage {failing} passed when you reached stage {reached}, so check what you have changed since. Later \
@@ -142,7 +143,8 @@ impl<'a> StageView<'a> {
     /// How many checks of the failing stage don't hold, and a line for each of them.
     fn checks(&self) -> String {
         let paint = self.context.paint;
-        let (number, all) = (self.failing.number, self.failing.checks().count());
+        let number = self.failing.number;
+        let all = self.failing.checks().count();
         let ran = || self.result.checks.iter().filter(|check| self.has(check));
         let holds = |name: &str| ran().any(|check| check.name == name && check.holds());
         let open = Vec::from_iter(self.failing.checks().filter(|check| !holds(&check.name)));

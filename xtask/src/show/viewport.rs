@@ -11,7 +11,7 @@ use crate::system::{fold, invocation};
 const SMALL_SCREEN: (usize, usize) = (80, 20);
 
 /// How many rows of a verdict have to be in view: its headline, and its sentence.
-const LEAST_OF_A_VERDICT: usize = 3;
+const MIN_VERDICT_ROWS: usize = 3;
 
 /// A result in its sections. Each is empty or ends with a line break. A text without a verdict is all `above`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -107,8 +107,7 @@ impl Viewport {
     pub fn opening(&self) -> usize {
         let Some(headline) = self.headline else { return 0 };
         let end = self.first_top_that_shows_the_end();
-        let shows_verdict =
-            |top: usize| top + self.capacity(top) > (headline + LEAST_OF_A_VERDICT).min(self.rows.len());
+        let shows_verdict = |top: usize| top + self.capacity(top) > (headline + MIN_VERDICT_ROWS).min(self.rows.len());
         match self.mark {
             Some(mark) if mark < end && shows_verdict(mark) => mark,
             _ if headline < end => headline,

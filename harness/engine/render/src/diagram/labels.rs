@@ -75,7 +75,9 @@ pub(super) fn refer_to_equal_messages(rows: &mut [Row], max_chars: usize) {
     let mut first_sent_us: BTreeMap<(Vec<usize>, String), u64> = BTreeMap::new();
     for row in rows.iter_mut().filter(|row| !row.is_summary) {
         let lanes = row.columns();
-        let (is_marked, is_copy, Some(time_us)) = (row.focus, row.is_copy, row.time_us) else { continue };
+        let Some(time_us) = row.time_us else { continue };
+        let is_marked = row.focus;
+        let is_copy = row.is_copy;
         let Some(label) = label(&mut row.kind).filter(|label| text_width(label) > max_chars) else { continue };
         let earlier_us = *first_sent_us.entry((lanes, label.clone())).or_insert(time_us.start);
         // The time is cut to a whole millisecond, as the time column may have it.

@@ -20,13 +20,14 @@ use crate::{Context, Failure};
 
 /// The released commits whose code and programs are tested, the oldest first. `.ci/api` reads the last one from
 /// this text.
-pub const COMMITS: [&str; 6] = [
+pub const COMMITS: [&str; 7] = [
     "6fc8994ca752f32547a2cab258f1fb562f0f5e24",
     "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b",
     "6746643e81986ec08ba2b01a234d3c6e31bb9c2e",
     "9f3676291ea00e304dc8d5c97d87f1d29fdc13a9",
     "b262d063992767f031d0f4adf66ea2e57e5f001b",
     "db5df60b5c5aa6781c9d9481368617741bcbbb63",
+    "ac5188de809f08dd1311bc0ca2d994e7b63c60dd",
 ];
 
 /// Released variants that break a sentence of the contract that they were released with, by exercise and name. A check may

@@ -7,7 +7,7 @@ use std::process::Command;
 use report::Summary;
 use testkit::{Ran, recorded};
 use xtask::author::prove::released;
-use xtask::course::lineage::{Lineage, Number};
+use xtask::course::lineage::Lineage;
 use xtask::course::version::{self, Listing, Version};
 use xtask::instructor::handout;
 use xtask::system::git::Git;
@@ -31,6 +31,9 @@ const KINDS: [(&str, &str, &str); 4] = [
     ("laws", "consistent_hashing", "ch08"),
     ("timeline", "clock_sync", "ch02"),
 ];
+
+/// The folder of the exercise that `new` copies by default, since 0.8.0.
+const TEMPLATE: &str = "xtask/specimens/template";
 
 /// A clone of a released commit, with its command.
 pub(super) struct Release {
@@ -89,7 +92,8 @@ impl Release {
         folder
     }
 
-    /// Runs its `new` for each of the [`KINDS`] that its `course` has. Returns the id of each copy, and its original's.
+    /// Runs its `new` for each of the [`KINDS`] that its `course` has, and for the [`TEMPLATE`]. Returns the id of each
+    /// copy, and that of an exercise in the same chapter.
     fn copy_one_of_each_kind(&self, course: &Version) -> Vec<(String, &'static str)> {
         let exercises = version::exercises(course);
         // That release's copy of this exercise did not compile with the release itself.
@@ -100,7 +104,13 @@ impl Release {
             succeed(&self.program, &self.root, &["new", &id, "--chapter", chapter, "--like", like]);
             (id, like)
         };
-        KINDS.into_iter().filter(|(_, like, _)| works(like)).map(copy).collect()
+        let mut copies: Vec<_> = KINDS.into_iter().filter(|(_, like, _)| works(like)).map(copy).collect();
+        if self.root.join(TEMPLATE).exists() {
+            let id = format!("template_of_{}", self.name);
+            succeed(&self.program, &self.root, &["new", &id, "--chapter", "ch02"]);
+            copies.push((id, "clock_sync"));
+        }
+        copies
     }
 
     /// Fails unless the learner has their work, and apart from that the files of `new`.
@@ -212,8 +222,8 @@ fn add_copies(checkout: &Checkout, release: &Release, before: &Version, copies: 
     for (path, file) in read(&release.root).iter().filter(|(path, _)| !before.contains_key(*path)) {
         file.write(&checkout.root.join(path)).expect("the copy is writable");
     }
-    for (id, like) in copies {
-        let entry = format!("{{ id = \"{like}\"");
+    for (id, neighbour) in copies {
+        let entry = format!("{{ id = \"{neighbour}\"");
         let course = checkout.read("course.toml").replacen(&entry, &format!("{{ id = \"{id}\" }}, {entry}"), 1);
         checkout.write("course.toml", course);
     }
@@ -248,13 +258,6 @@ fn exercises_that_a_release_has_made_pass_on_todays_harness() {
     checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
 }
 
-/// Whether the tests run with this version of Rust, or a later one.
-fn has_rust(version: &str) -> bool {
-    let said = Ran::of(Command::new(env!("CARGO")).arg("--version")).exits(0).stdout;
-    let ours = said.split([' ', '-']).nth(1).and_then(Number::parse).expect("cargo names its version");
-    ours >= Number::parse(version).expect("it is a version")
-}
-
 /// A copy uses the private modules that its chapter shares, and sometimes those of another exercise.
 #[test]
 #[ignore = "full tier: builds earlier releases"]
@@ -269,8 +272,7 @@ fn copies_of_the_last_releases_exercises_compile_in_todays_chapters() {
         let ["harness", chapter, "src", like, "exercise.toml"] = path.split('/').collect::<Vec<_>>()[..] else {
             continue;
         };
-        // The scenarios of `raft` in 0.6.0 need Rust 1.95, and so does a copy of them.
-        if never_copied.contains(&like) || (release.name, like) == ("b262d063", "raft") && !has_rust("1.95.0") {
+        if never_copied.contains(&like) {
             continue;
         }
         let id = format!("copy_of_{like}");

@@ -2,6 +2,7 @@
 
 mod corrections;
 mod history;
+mod instructor;
 #[cfg(unix)]
 mod launcher;
 mod names;

@@ -1,4 +1,5 @@
-//! What a learner has stored: progress, taken stages, the choice of a syllabus, kept plays, and the files of real nodes.
+//! What a learner has stored: progress, reached and taken stages, the choice of a syllabus, kept plays, and the files of
+//! real nodes.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -58,6 +59,26 @@ fn progress_knows_the_stage_at_hand_and_the_hints_that_each_stage_has_shown() {
         let said = checkout.run(&["hint", target]).exits(0).stdout;
         let heading = said.lines().next().unwrap_or_default();
         assert!(heading.contains(stage) && heading.contains(hint), "{target}: {said}");
+    }
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn stages_that_were_reached_are_shown_and_stay_after_a_check() {
+    let file = recorded::path("ac5188de/progress.json");
+    let checkout = Checkout::with_work(&file.with_file_name("work"));
+    recorded::copy(&file, &checkout.root.join(PROGRESS));
+    // The code fails in stage 2, so only the stored stage can put the learner at stage 3.
+    checkout.run(&["list", "--state", "failed"]).exits(0).says("stage 3 of");
+    checkout.run(&["check", "flaky_rpc"]).exits(1).says("flaky_rpc, stage 3 of").says("promise from stage 2");
+    // This stage has just opened, so its failing checks are a task and not a mistake.
+    checkout.run(&["check", "hybrid_clock"]).exits(1).says("Your task in stage 2");
+    checkout.run(&["check", "lamport_clock"]).exits(0);
+    let written = recorded::parse(&checkout.read(PROGRESS));
+    for (id, released) in recorded::json(&file)["exercises"].as_object().expect("it has exercises") {
+        let today = &written["exercises"][id];
+        assert_ne!(today["last"], released["last"], "the check of `{id}` was not saved");
+        assert!(includes(&today["reached"], &released["reached"]), "`{id}` became {today}");
     }
 }
 

@@ -1,0 +1,5 @@
+//! The program that `cargo xtask run` starts.
+
+fn main() -> std::process::ExitCode {
+    real::main(|name| Some(simulation::tools::for_run(name, leader_counter::simulation())))
+}

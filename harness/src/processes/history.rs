@@ -5,7 +5,7 @@
 use std::cell::RefCell;
 
 use explore::{Verdict, Violation};
-use sim::{Fault, Lane, NodeId, Protocol, Span, When};
+use sim::{Lane, NodeId, Protocol};
 
 use super::contradiction::contradicted_event;
 use super::fact::{Fact, Monitor, Seen, TimedFact};
@@ -106,21 +106,6 @@ impl<X: Workload> History<X> {
             Fact::Crashed => Some(None),
             _ => None,
         })?
-    }
-
-    /// Nodes that others could not hear for a while: partitioned, losing their outgoing messages, down from a given
-    /// time on, or paused.
-    pub fn losses(&self) -> Vec<(NodeId, Span)> {
-        let lost = |fault: &Fault| match fault {
-            Fault::Partition { side: nodes, span } | Fault::OneWay { from: nodes, span, .. } => (nodes.clone(), *span),
-            Fault::Pause { node, span } => (vec![*node], *span),
-            Fault::Crash { node, when: When::At(at_ms), back_after_ms, .. } => {
-                (vec![*node], Span::new(*at_ms, back_after_ms.map_or(u64::MAX, |after_ms| at_ms + after_ms)))
-            }
-            _ => (Vec::new(), Span::new(0, 0)),
-        };
-        let lost = self.faults.iter().map(lost);
-        lost.flat_map(|(nodes, span)| nodes.into_iter().map(move |node| (node, span))).collect()
     }
 
     /// Judges the run by a monitor, up to its end. What has not happened by then is

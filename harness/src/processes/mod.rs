@@ -70,6 +70,7 @@ pub mod linearizable;
 mod lowering;
 mod move_recorder;
 pub mod ordinary;
+mod outages;
 pub(crate) mod play_bounds;
 pub(crate) mod playable;
 mod playground;

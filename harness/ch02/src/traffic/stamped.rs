@@ -197,7 +197,7 @@ impl Delivery {
         };
         let may_be_lost = self.due_ms > history.run.end_ms
             || network.iter().any(|fault| self.may_be_lost_by(fault))
-            || crashes.iter().any(|crash| self.may_be_lost_in(crash, &history.faults));
+            || crashes.iter().any(|crash| self.may_be_lost_in(crash, history));
         (if may_be_lost { 0 } else { min_copies })..=max_copies
     }
 
@@ -214,14 +214,11 @@ impl Delivery {
     }
 
     /// Whether the sender can have crashed before the message left, or the receiver can have been down at its arrival.
-    fn may_be_lost_in<X: Stamping>(&self, crash: &TimedFact<X>, faults: &[Fault]) -> bool {
-        let down_ms = |fault: &Fault| match *fault {
-            Fault::Crash { node, back_after_ms, .. } if node == self.to => back_after_ms.unwrap_or(u64::MAX),
-            _ => 0,
-        };
-        let back_ms = || crash.at_ms().saturating_add(faults.iter().map(down_ms).max().unwrap_or(0));
+    fn may_be_lost_in<X: Stamping>(&self, crash: &TimedFact<X>, history: &History<X>) -> bool {
         crash.node == self.from && (self.asked_ms..=self.asked_ms + SEND_MS).contains(&crash.at_ms())
-            || crash.node == self.to && crash.at_ms() <= self.due_ms && self.asked_ms <= back_ms()
+            || crash.node == self.to
+                && crash.at_ms() <= self.due_ms
+                && self.asked_ms <= history.latest_restart_ms(crash)
     }
 
     /// The receiver has answered once for each copy, when that copy arrived.

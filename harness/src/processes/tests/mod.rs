@@ -7,6 +7,7 @@ mod follow_ups;
 mod history;
 mod inspected;
 mod monitors;
+mod outages;
 
 use std::collections::HashMap;
 use std::fmt;

@@ -128,13 +128,7 @@ pub fn real_time_us(history: &History, node: NodeId, own_ms: u64) -> u64 {
 
 /// When a node handles something that is due at this time: at once, or when it resumes if it is paused.
 pub fn handled_at_us(history: &History, node: NodeId, at_us: u64) -> u64 {
-    let resumed_us = history.faults.iter().filter_map(|fault| match fault {
-        Fault::Pause { node: paused, span } if *paused == node && span.from_ms * 1_000 <= at_us => {
-            Some(span.until_ms.min(history.run.heal_ms) * 1_000)
-        }
-        _ => None,
-    });
-    resumed_us.fold(at_us, u64::max)
+    at_us.max(history.resumes_at_ms(node, at_us / 1_000).saturating_mul(1_000))
 }
 
 /// The first time from `at_ms` on after which nothing fails for `for_ms`. A node can't know that a fault will come

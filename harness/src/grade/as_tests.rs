@@ -57,7 +57,8 @@ pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
     let mut trials = Vec::new();
     for (name, make) in exercises {
         let exercise = Arc::new(make());
-        let is_ignored = arguments.list && is_untouched(&exercise);
+        // With `--ignored`, a test without the mark would be filtered out, and an empty run exits with 0.
+        let is_ignored = (arguments.list || arguments.ignored) && is_untouched(&exercise);
         for (index, check) in exercise.checks.iter().enumerate() {
             let exercise = exercise.clone();
             let title = format!("{name}::{}", check.name);

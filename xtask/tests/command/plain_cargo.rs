@@ -68,7 +68,7 @@ fn a_stub_fails_no_test() {
     assert!(ran.stdout.contains("ignored (not written yet)") && !ran.stderr.contains("panicked"), "{}", ran.stdout);
 }
 
-/// It asks as nextest does: for the list of tests, for those of them that are ignored, and then for each other one alone.
+/// It asks as nextest does: for the list of tests, for those of them that are ignored, and then for each one alone.
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn a_runner_with_a_process_for_each_test_passes_no_unwritten_check() {
@@ -77,9 +77,12 @@ fn a_runner_with_a_process_for_each_test_passes_no_unwritten_check() {
     let listed = |more: &[&str]| ask(&[&["--list", "--format", "terse"], more].concat()).exits(0).stdout;
     let all = listed(&[]);
     assert_eq!(listed(&["--ignored"]), all, "a stub is skipped");
+    let (first, _) = all.split_once(": test").expect("it has a check");
+    for run_ignored in ["--ignored", "--include-ignored"] {
+        ask(&["--exact", first, "--nocapture", run_ignored]).exits(101).says("not written yet");
+    }
     checkout.write(LAMPORT_CLOCK, checkout.read(LAMPORT_CLOCK) + "// begun\n");
     assert_eq!(listed(&["--ignored"]), "");
-    let (first, _) = all.split_once(": test").expect("it has a check");
     ask(&["--exact", first, "--nocapture"]).exits(101).says("not written yet");
 }
 

@@ -37,6 +37,8 @@ pub enum Gap {
     FalseAlarms,
     /// After many false alarms, a run that seemed to break the promise was not replayed.
     Unreplayed,
+    /// A deep search has stopped at its limit on the total amount of work.
+    Work,
 }
 
 impl Gap {
@@ -56,6 +58,7 @@ impl Gap {
             Gap::RecoveryEvents => "recovery_events",
             Gap::FalseAlarms => "false_alarms",
             Gap::Unreplayed => "unreplayed",
+            Gap::Work => "work",
         }
     }
 }

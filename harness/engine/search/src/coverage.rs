@@ -34,6 +34,8 @@ pub(crate) struct Coverage {
     pub bounds: Bounds,
     pub settings: Settings,
     pub state_count: u64,
+    /// See [`Search::work`](crate::search::Search::work).
+    pub work: u64,
     pub finished: Finished,
     pub suspects: SuspectCounts,
     pub gaps: Gaps,
@@ -43,7 +45,7 @@ impl Coverage {
     /// The runs with this many requests and disruptions. A budget drops none of the runs that were finished before it
     /// ran out, but each other gap may.
     fn runs(&self, requests: usize, disruptions: u8) -> String {
-        let is_whole = self.gaps.iter().all(|gap| matches!(gap, Gap::Situations | Gap::HandlerCalls));
+        let is_whole = self.gaps.iter().all(|gap| matches!(gap, Gap::Situations | Gap::HandlerCalls | Gap::Work));
         let which = if is_whole { "every run" } else { "a partial search" };
         let disruptions = match disruptions {
             0 => "no fault".to_owned(),
@@ -81,6 +83,7 @@ impl Coverage {
             Gap::HandlerCalls => {
                 format!("stopped at its limit of {} handler calls", thousands(self.settings.max_handler_calls as u64))
             }
+            Gap::Work => "stopped at the limit of a deep search".to_owned(),
             Gap::Rounds => format!("left out exchanges of more than {MAX_ROUNDS} rounds"),
             Gap::Deliveries => format!("left out exchanges of more than {MAX_DELIVERIES} messages"),
             Gap::BusyTimers => format!("left out timers that follow more than {MAX_EFFECTS_BEFORE_TIMER} effects"),

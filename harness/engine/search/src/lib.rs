@@ -171,23 +171,30 @@ impl<X: Protocol, R: Monitor<X>> ClusterRuns<X, R> {
         outcome_of(record, panics.first(), exchange::encode_path(path), exchanges_before)
     }
 
-    /// Searches the cluster within its bounds. If `deep`, it continues with more and more disruptions, as far as memory
-    /// allows.
+    /// Searches the cluster within its bounds, and beyond them if `deep`.
     fn run(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SharedResult {
-        let bounds = (self.small)().bounds;
-        if !deep {
-            return self.run_within(bounds, on_progress).map(|all| vec![all]);
+        if deep {
+            return self.run_deep(MAX_DEEP_WORK, on_progress);
         }
-        let mut bounds = bounds.with_max_states(MAX_STATES_IN_MEMORY);
-        let mut all = self.run_within(bounds, on_progress)?;
-        while all.finished == Finished::All && all.state_count < ENOUGH_STATES {
+        self.run_within((self.small)().bounds, u64::MAX, on_progress).map(|all| vec![all])
+    }
+
+    /// Searches the cluster again and again, each time with one more disruption. All these searches share `work_left`.
+    fn run_deep(&self, mut work_left: u64, on_progress: &mut dyn FnMut(RunProgress)) -> SharedResult {
+        let mut bounds = (self.small)().bounds.with_max_states(MAX_STATES_IN_MEMORY);
+        let mut all = self.run_within(bounds, work_left, on_progress)?;
+        while all.finished == Finished::All
+            && all.state_count < ENOUGH_STATES
+            && bounds.max_disruptions() < MAX_DEEP_DISRUPTIONS
+        {
+            work_left = work_left.saturating_sub(all.work);
             bounds = bounds.with_max_disruptions(bounds.max_disruptions() + 1);
-            let more = self.run_within(bounds, on_progress)?;
-            if more.state_count == all.state_count {
-                break;
-            }
+            let more = self.run_within(bounds, work_left, on_progress)?;
             if more.finished != Finished::All {
                 return Ok(vec![all, more]);
+            }
+            if more.state_count == all.state_count {
+                break;
             }
             all = more;
         }
@@ -196,9 +203,14 @@ impl<X: Protocol, R: Monitor<X>> ClusterRuns<X, R> {
 
     /// A run that seems to break the rule counts only if it also breaks it in a replay, where similar states are not
     /// merged.
-    fn run_within(&self, bounds: Bounds, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Coverage, Vec<Exchange>> {
+    fn run_within(
+        &self,
+        bounds: Bounds,
+        max_work: u64,
+        on_progress: &mut dyn FnMut(RunProgress),
+    ) -> Result<Coverage, Vec<Exchange>> {
         let mut model = TypedModel::new(self.nodes, (self.small)(), (self.rule)());
-        let (search, panics) = panics::watch(|| Search::new(&mut model, bounds, self.settings));
+        let (search, panics) = panics::watch(|| Search::new(&mut model, bounds, self.settings, max_work));
         let mut search = search.unwrap_or_else(|| panic!("a search can begin: {panics:?}"));
         loop {
             let (found, panics) =
@@ -236,6 +248,13 @@ fn outcome_of(
 /// A deep search allows no further disruption once it has this many global states,
 /// because the next search would take hours.
 const ENOUGH_STATES: u64 = 20_000;
+
+/// The limit on the [work](Search::work) of a deep search, which is about half a minute. Where each further disruption
+/// adds only a few global states, the limits on those are far away.
+const MAX_DEEP_WORK: u64 = 400_000_000;
+
+/// Disruptions are counted in a byte, and the search looks two ahead. A count that wrapped around would never end.
+const MAX_DEEP_DISRUPTIONS: u8 = u8::MAX - 2;
 
 /// A deep check gives the adversary and the random walks this many times their usual budget.
 const DEEP_FACTOR: usize = 10;

@@ -52,6 +52,7 @@ pub(crate) fn recovers(states: &mut StateTable<'_>, state_ids: &[u32], rule_stat
     let mut replayer = Replayer::new(states.model, &mut record, nodes, rule_state);
     let settled = catch_panic(|| replayer.settle().is_ok());
     states.extra_messages += replayer.extra_messages;
+    states.recovery_events += replayer.recovery_events;
     states.gaps.extend(replayer.has_cut_recovery_short.then_some(Gap::RecoveryEvents));
     settled == Some(true)
 }
@@ -125,6 +126,7 @@ impl Replayer<'_> {
             self.now_us = due_us;
             self.handle_event(event, &mut progress)?;
         };
+        self.recovery_events = progress.events;
         let end_us = if progress.exceeds_limits() { self.now_us } else { until_us };
         progress.in_flight.into_values().for_each(|message| self.model.host().release(message.handle));
         verdict.map_err(|violation| self.end_with_missed_deadline(violation, end_us))

@@ -82,6 +82,8 @@ pub(crate) struct Replayer<'a> {
     pub down: u8,
     /// The sum of all [extra messages](Overrun::extra_messages) that nodes have sent to themselves.
     pub extra_messages: u64,
+    /// How many events the fault-free phase has had.
+    pub recovery_events: u64,
     /// Whether a fault-free phase was ended early because it had many events.
     pub has_cut_recovery_short: bool,
     /// Whether the next timer fires too when a timer has no visible effect.
@@ -124,6 +126,7 @@ impl<'a> Replayer<'a> {
             liars,
             down,
             extra_messages: 0,
+            recovery_events: 0,
             has_cut_recovery_short: false,
             until_noticed: false,
             settings: Settings::default(),

@@ -30,6 +30,9 @@ use verdicts::{Suspect, SuspectKind};
 /// Progress is reported every this many global states.
 const PROGRESS_EVERY: usize = 256;
 
+/// An event of a recovery runs a handler, and takes about as long as this many steps whose outcome is cached.
+const STEPS_PER_RECOVERY_EVENT: u64 = 40;
+
 /// An exchange in progress.
 #[derive(Clone, Copy)]
 struct Branch {
@@ -77,6 +80,9 @@ pub(crate) struct Search<'a> {
     replays: ReplayBudget<SuspectKind>,
     /// Whether a late message was dropped because of [`Bounds::max_delay_ms`].
     has_expired_message: bool,
+    /// How many outcomes of handlers were applied to an exchange, plus how many exchanges have ended.
+    steps: u64,
+    max_work: u64,
 }
 
 impl Branch {
@@ -97,8 +103,8 @@ impl Branch {
 }
 
 impl<'a> Search<'a> {
-    /// A search in which all nodes have just booted.
-    pub fn new(model: &'a mut dyn Model, bounds: Bounds, settings: Settings) -> Self {
+    /// A search in which all nodes have just booted. It stops when its [work](Search::work) exceeds `max_work`.
+    pub fn new(model: &'a mut dyn Model, bounds: Bounds, settings: Settings, max_work: u64) -> Self {
         let nodes = model.nodes();
         let requests = model.requests();
         let count = requests.len();
@@ -128,6 +134,8 @@ impl<'a> Search<'a> {
             suspects: VecDeque::new(),
             replays: ReplayBudget::new(),
             has_expired_message: false,
+            steps: 0,
+            max_work,
         };
         search.boot();
         search
@@ -173,6 +181,7 @@ impl<'a> Search<'a> {
             bounds,
             settings: self.settings,
             state_count: self.state_count(),
+            work: self.work(),
             finished,
             suspects,
             gaps,
@@ -184,10 +193,16 @@ impl<'a> Search<'a> {
         self.frontier.len() as u64
     }
 
+    /// The work so far, in steps. It is roughly proportional to the time taken, but is the same on every machine.
+    pub fn work(&self) -> u64 {
+        self.steps + STEPS_PER_RECOVERY_EVENT * self.cache.states.recovery_events
+    }
+
     /// The budget that is used up, if one is.
     fn exhausted_budget(&self) -> Option<Gap> {
         let state_limit = (self.frontier.len() > self.bounds.max_states()).then_some(Gap::Situations);
-        state_limit.or((self.cache.calls() > self.settings.max_handler_calls).then_some(Gap::HandlerCalls))
+        let call_limit = (self.cache.calls() > self.settings.max_handler_calls).then_some(Gap::HandlerCalls);
+        state_limit.or(call_limit).or((self.work() > self.max_work).then_some(Gap::Work))
     }
 
     fn record_gap(&mut self, gap: Gap) {
@@ -370,6 +385,7 @@ impl<'a> Search<'a> {
     }
 
     fn add_state(&mut self, branch: &Branch, exchange: Exchange) {
+        self.steps += 1;
         let Branch { state, disruptions, late_us, before, .. } = *branch;
         let is_lie = matches!(exchange.cause, Cause::Lie(_));
         if is_lie && self.changes_nothing(branch)
@@ -396,6 +412,7 @@ impl<'a> Search<'a> {
 
     /// Applies the outcome of a handler to the exchange. Returns false if the exchange ends there.
     fn apply_outcome(&mut self, branch: &mut Branch, node: u8, outcome: usize) -> bool {
+        self.steps += 1;
         let Outcome { state_id, sent, passed_us, is_fatal, .. } = self.cache.at(outcome);
         if *is_fatal {
             self.record_violation(branch, SuspectKind::Fatal { node, input: self.cache.input(outcome) });

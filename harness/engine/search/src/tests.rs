@@ -4,6 +4,7 @@
 //! `Fact::Asked` is a request for the lock, and `Fact::Told` is a node's output that it is taken. `Recovery` is a final
 //! phase without faults.
 
+mod deep;
 mod false_alarms;
 mod gaps;
 mod lock;

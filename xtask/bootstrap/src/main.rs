@@ -25,6 +25,8 @@ mod out_of_memory;
 #[allow(dead_code, reason = "the command reads the sign")]
 mod rebuilding;
 mod record;
+#[path = "../../../harness/support/fsync/src/retry.rs"]
+mod retry;
 #[path = "../../launcher/src/shown_build.rs"]
 mod shown_build;
 
@@ -111,7 +113,7 @@ fn copy_beside(this: &Path, built: &Path, digest: &str) -> io::Result<PathBuf> {
     fs::copy(built, &draft)?;
     // After a power failure, a file may have its size and not its contents. Some network drives can't sync.
     let _ = File::options().write(true).open(&draft).and_then(|draft| draft.sync_all());
-    match fs::rename(&draft, &copy) {
+    match retry::rename(&draft, &copy) {
         Err(error) if !is_whole() => Err(error),
         _ => Ok(copy),
     }

@@ -71,7 +71,7 @@ impl Record {
             text += &format!("{stamp} {} {}\n", digest.as_deref().unwrap_or(UNKNOWN), path.display());
         }
         let draft = path.with_extension(process::id().to_string());
-        fs::write(&draft, text + END).and_then(|()| fs::rename(&draft, path))
+        fs::write(&draft, text + END).and_then(|()| crate::retry::rename(&draft, path))
     }
 
     /// The copy, if it is whole and was built from `root` as that is now.

@@ -6,10 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 
-use intake::{Limit, Refused};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, Summary};
 use serde::{Deserialize, Serialize};
 
@@ -22,9 +20,11 @@ mod reached;
 mod released;
 mod route;
 mod score;
+mod stored;
 
 pub use reached::Reached;
 pub use score::Score;
+use stored::Stored;
 
 /// The schema name in the file.
 pub const SCHEMA: &str = "faultlines/progress/v1";
@@ -111,9 +111,6 @@ impl Default for Progress {
     }
 }
 
-/// The whole course, finished, takes some 100 kB.
-const LIMIT: Limit = Limit { what: "a record of progress", size_mib: 16 };
-
 fn path_in(root: &Path) -> PathBuf {
     root.join(FOLDER).join("progress.json")
 }
@@ -121,34 +118,12 @@ fn path_in(root: &Path) -> PathBuf {
 impl Progress {
     /// Reads the progress of the checkout in `root`, and what to tell the learner when the file could not be used.
     pub fn load(root: &Path) -> (Progress, Option<String>) {
-        let (mut progress, note) = Progress::read(root);
+        let Stored { mut progress, note, .. } = Stored::read(&path_in(root));
         if released::convert_fingerprints(root, &mut progress) {
             // They can't be converted any more once the editor has removed its files.
             update(root, |_| {});
         }
         (progress, note)
-    }
-
-    fn read(root: &Path) -> (Progress, Option<String>) {
-        let path = path_in(root);
-        let reason = match intake::read(&path, LIMIT) {
-            Ok(text) => match parse(&text) {
-                Ok(progress) => return (progress, None),
-                Err(reason) => reason,
-            },
-            Err(refused) if refused.is_missing() => return (Progress::default(), None),
-            Err(refused @ Refused::Unreadable(_)) => {
-                return (Progress::default(), Some(format!("{} {refused}", path.display())));
-            }
-            Err(Refused::TooLarge(_)) => "is too large to be a record of progress",
-            Err(Refused::Zipped | Refused::NotText) => "is damaged",
-        };
-        let aside = put_aside(&path).map_or_else(
-            |error| format!("It could not be moved aside either ({error})"),
-            |aside| format!("It is now {}", aside.display()),
-        );
-        let note = format!("{} {reason}. {aside}; `cargo xtask check` writes a new one.", path.display());
-        (Progress::default(), Some(note))
     }
 
     /// Writes the file.
@@ -269,26 +244,6 @@ fn complete(exercise: &Exercise, result: &ExerciseResult) -> bool {
         || exercise.checks.iter().all(|check| result.checks.iter().any(|done| done.name == check.name))
 }
 
-fn parse(text: &str) -> Result<Progress, &'static str> {
-    #[derive(Deserialize)]
-    struct Header {
-        schema: String,
-    }
-    let header: Header = serde_json::from_str(text).map_err(|_| "is damaged")?;
-    if header.schema != SCHEMA {
-        return Err("was written by another version of the course");
-    }
-    serde_json::from_str(text).map_err(|_| "is damaged")
-}
-
-fn put_aside(path: &Path) -> io::Result<PathBuf> {
-    let folder = path.parent().expect("the file is in a folder");
-    // The file is moved onto a name that is ours alone, and not copied: it may be huge.
-    let aside = files::keep(folder, "progress-aside", "json", &[], files::now_s())?;
-    fs::rename(path, &aside).inspect_err(|_| drop(fs::remove_file(&aside)))?;
-    Ok(aside)
-}
-
 /// How far a learner was before a check of their own work, and is after it.
 #[derive(Clone, Debug)]
 pub struct Standing {
@@ -318,11 +273,11 @@ pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary)
 /// one.
 pub fn update(root: &Path, change: impl FnOnce(&mut Progress)) -> (Progress, Vec<String>) {
     let _alone = Lock::take(&root.join(FOLDER).join("progress.lock"), || {});
-    let (mut progress, note) = Progress::read(root);
+    let Stored { mut progress, note, may_be_replaced } = Stored::read(&path_in(root));
     released::convert_fingerprints(root, &mut progress);
     change(&mut progress);
-    let notes = note.into_iter().chain(progress.save(root).err()).collect();
-    (progress, notes)
+    let unsaved = if may_be_replaced { progress.save(root).err() } else { None };
+    (progress, note.into_iter().chain(unsaved).collect())
 }
 
 /// The sources as they were when a run began. Taken before it, because a learner may save during it.

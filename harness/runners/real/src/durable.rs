@@ -10,7 +10,7 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<File> {
     let mut file = File::create(&new)?;
     file.write_all(bytes)?;
     fsync::file(&file, File::sync_all)?;
-    fs::rename(new, path)?;
+    fsync::rename(new, path)?;
     path.parent().map_or(Ok(()), fsync::folder)?;
     Ok(file)
 }

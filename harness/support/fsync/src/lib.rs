@@ -1,13 +1,15 @@
 //! Syncs files and folders to the disk, as far as the file system can: for the files of `run`, and the results of a class.
-//! [`lock()`] locks a file, as far as the file system can, for all commands.
+//! [`lock()`] locks a file, as far as the file system can, for all commands. [`rename`] waits for a file that is in use.
 
 mod lock;
+mod retry;
 
 use std::fs::File;
 use std::io;
 use std::path::Path;
 
 pub use self::lock::{Access, IfBusy, Locking, lock};
+pub use self::retry::{rename, retry_while_in_use};
 
 /// Syncs a file with one of the two methods of [`File`]. On macOS both are `F_FULLFSYNC`, which most network drives
 /// refuse, although they know `fsync`. A sync that has really failed is never repeated: a second one may succeed
@@ -61,6 +63,21 @@ mod tests {
         // Linux's procfs answers with EINVAL.
         #[cfg(target_os = "linux")]
         folder(Path::new("/proc")).unwrap();
+    }
+
+    #[test]
+    fn a_file_in_use_is_waited_for_but_not_for_ever_and_other_errors_are_not_retried() {
+        let attempts = |errno: Errno, refusals: usize| {
+            let mut attempts = 0;
+            let result = retry_while_in_use(|| {
+                attempts += 1;
+                if attempts <= refusals { Err(errno.into()) } else { Ok(()) }
+            });
+            (result.is_ok(), attempts)
+        };
+        assert_eq!(attempts(Errno::ACCESS, 3), (true, 4));
+        assert_eq!(attempts(Errno::BUSY, usize::MAX), (false, 8));
+        assert_eq!(attempts(Errno::NOENT, 1), (false, 1));
     }
 
     #[test]

@@ -115,5 +115,5 @@ fn keep(built: &Path, path: &Path) -> io::Result<()> {
     fs::create_dir_all(folder)?;
     let draft = folder.join("draft");
     programs::copy(built, &draft)?;
-    fs::rename(draft, path)
+    fsync::rename(draft, path)
 }

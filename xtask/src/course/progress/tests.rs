@@ -1,6 +1,7 @@
 use report::{ChapterResult, CheckResult, CheckStatus};
 use testkit::Scratch;
 
+use super::stored::{LIMIT, parse};
 use super::*;
 
 pub(crate) fn course() -> Course {
@@ -242,6 +243,30 @@ fn a_huge_file_is_put_aside_whole() {
     assert!(Progress::load(&scratch.0).1.unwrap().contains("is too large"));
     let sizes = fs::read_dir(scratch.0.join(FOLDER)).unwrap().map(|entry| entry.unwrap().metadata().unwrap().len());
     assert_eq!(sizes.collect::<Vec<_>>(), [LIMIT.bytes() + 1]);
+}
+
+/// A link to itself can't be read even by root.
+#[test]
+#[cfg(unix)]
+fn an_unreadable_file_is_put_aside_and_told_once() {
+    let scratch = Scratch::new("progress-unreadable");
+    fs::create_dir_all(scratch.0.join(FOLDER)).unwrap();
+    std::os::unix::fs::symlink("progress.json", path_in(&scratch.0)).unwrap();
+    let note = Progress::load(&scratch.0).1.expect("the learner is told");
+    assert!(note.contains("can't be read") && note.contains("It is now"), "{note}");
+    assert_eq!(record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH)).1, [""; 0]);
+    let links = fs::read_dir(scratch.0.join(FOLDER)).unwrap().filter(|it| it.as_ref().unwrap().path().is_symlink());
+    assert_eq!((links.count(), Progress::load(&scratch.0).0.passed("first")), (1, true));
+}
+
+#[test]
+#[cfg(unix)]
+fn what_can_be_neither_read_nor_put_aside_is_left_alone() {
+    let scratch = Scratch::new("progress-immovable");
+    scratch.write(".faultlines/progress.json/inside", "mine");
+    let (_, warnings) = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH));
+    assert!(matches!(&warnings[..], [only] if only.contains("no progress is saved")), "{warnings:?}");
+    assert!(path_in(&scratch.0).join("inside").exists());
 }
 
 #[test]

@@ -19,7 +19,7 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
     let beside = folder.join(format!(".{}-{number}.{UNFINISHED}", std::process::id()));
     let written =
-        write_through(&beside, bytes).and_then(|()| fs::rename(&beside, path)).and_then(|()| fsync::folder(folder));
+        write_through(&beside, bytes).and_then(|()| fsync::rename(&beside, path)).and_then(|()| fsync::folder(folder));
     if written.is_err() {
         let _ = fs::remove_file(&beside);
     }

@@ -177,7 +177,7 @@ pub(crate) fn is_spelled_out(token: &str) -> bool {
 pub(crate) fn invalid_token(token: &str) -> Failure {
     let token = intake::excerpt(token);
     Failure::new(format!(
-        "`{token}` is not a replay token.\n\nCopy it whole from the line `again:` below a failure. It looks like \
+        "`{token}` is not a replay token.\n\nCopy it whole from the line `replay:` of a failure report. It looks like \
          flaky_rpc/a_lost_request_is_retried@1.2.0-4.5f6a7b8c"
     ))
 }

@@ -63,6 +63,17 @@ jobs:
           fetch-depth: 0
       - run: rustup toolchain install stable --no-self-update --profile minimal
       - run: cargo xtask test
+  # `watch` starts the deep check by itself, so it must not refuse correct code. The second seed is new in every run.
+  deep-check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    env:
+      RUSTUP_TOOLCHAIN: stable
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install stable --no-self-update --profile minimal
+      - run: cargo xtask check --solutions --deep --all
+      - run: cargo xtask check --solutions --deep --all --seed ${{ github.run_id }}
   # An instructor's hidden seeds and jail must not refuse correct code either.
   deep:
     if: inputs.release

@@ -10,6 +10,7 @@
 //! The term *watcher* is defined in `harness/src/lib.rs`.
 
 mod as_tests;
+mod count;
 mod request;
 mod stall;
 mod witnesses;
@@ -32,6 +33,7 @@ use report::{CheckResult, CheckStatus};
 
 #[doc(hidden)]
 pub use self::as_tests::in_test;
+use self::count::RunningTotal;
 use self::request::{Request, is_among};
 pub use crate::exercise::Named;
 use crate::exercise::first_difference::{self, ShownStory};
@@ -117,8 +119,9 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
     let request = Request::from_args(args);
     send_heartbeats(nonce.clone(), request.reports_verdict_first);
     let reporter = Reporter { nonce };
-    reporter.send(&Frame::Hello { misbuilt: built::problem().map(str::to_owned) });
     let grade = move || {
+        // The watcher doesn't blame the code under test for anything that happens before this frame.
+        reporter.send(&Frame::Hello { misbuilt: built::problem().map(str::to_owned) });
         for (name, make) in exercises.iter().filter(|(name, _)| request.wants(name)) {
             let exercise = make();
             if let Some(check) = &request.figure {
@@ -163,8 +166,8 @@ fn grade_check(
     reporter.send(&Frame::Started { exercise: name.to_owned(), check: check.name.to_owned() });
     let began = Instant::now();
     let mut last = began;
-    let mut schedules = 0;
-    let mut situations = 0;
+    let mut schedules = RunningTotal::default();
+    let mut states = RunningTotal::default();
     let mut on_progress = |step| {
         match step {
             RunProgress::Story => {
@@ -172,13 +175,13 @@ fn grade_check(
                 return reporter.send(&Frame::Story);
             }
             RunProgress::Drawing => return reporter.send(&Frame::Drawing),
-            RunProgress::Schedule(so_many) => schedules = so_many,
-            RunProgress::Situations(so_many) => situations = so_many,
+            RunProgress::Schedule(so_many) => schedules.update(so_many),
+            RunProgress::Situations(so_many) => states.update(so_many),
             RunProgress::Aside => {}
         }
         if last.elapsed() > ALIVE_EVERY {
             last = Instant::now();
-            reporter.send(&Frame::Progress { schedules, situations });
+            reporter.send(&Frame::Progress { schedules: schedules.total(), situations: states.total() });
         }
     };
     let medium = Medium { stories: request.stories.as_ref(), width: request.width };

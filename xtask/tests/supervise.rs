@@ -211,6 +211,7 @@ fn what_the_machine_keeps_from_a_verdict_has_none() {
         let outcome = run(&["before", check, "after"]);
         assert_eq!(statuses(&outcome), [Holds, Undecided, Holds]);
         assert!(outcome.checks[1].message.contains("your code is not the cause"), "{outcome:?}");
+        assert_eq!(Vec::from_iter(&outcome.unjudged), [check]);
         assert!(outcome.fault.is_some_and(|fault| fault.contains(why)));
     }
 }

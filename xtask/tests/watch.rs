@@ -39,6 +39,7 @@ frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
 check=$4 status=holds
 frame "{\"started\":{\"exercise\":\"$2\",\"check\":\"$check\"}}"
 case "$* $(cat exercises/ch01-one/src/$2.rs)" in
+    *killed*) kill -KILL $$ ;;
     *--deep*rare*) status=violated ;;
     *--deep*endless*)
         echo $$ > deep-process
@@ -417,6 +418,17 @@ fn a_lesson_compiles_its_first_open_exercise_while_the_pager_is_open() {
     session.sees("One");
     assert!(session.asks_cargo().contains("--features ch01/first,first "));
     assert!(session.ends().success());
+}
+
+#[test]
+fn a_check_without_a_verdict_is_no_failure_and_takes_no_pass_away() {
+    let mut session = Session::of("no-verdict", &["watch", "first", "--no-deep"], "// passes\n");
+    session.sees("first passes");
+    fs::write(session.file(), "// passes, but its program is killed\n").expect("the file is ours");
+    for text in ["not judged", "your code is not the cause", "you keep the progress"] {
+        session.sees(text);
+    }
+    assert!(xtask::course::progress::Progress::load(&session.root).0.passed("first"));
 }
 
 #[test]

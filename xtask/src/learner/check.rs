@@ -11,6 +11,7 @@ use crate::course::stories;
 use crate::course::syllabus::Followed;
 use crate::course::target::{self, Selection};
 use crate::learner::{habits, own_log};
+use crate::show::no_verdict;
 use crate::supervise::grade::{self, Graded, Request, Work};
 use crate::system::meter::Meter;
 use crate::system::stdout;
@@ -63,7 +64,8 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         let notes = [work.source_notes(), habits::edited_solutions(context, &request)].concat();
         notes.iter().for_each(|note| meter.note(&show::note(context.paint, note)));
     }
-    let Graded { summary, ungraded, .. } = work.grade_and_go_on(context, &meter, is_led.then_some(&earlier))?;
+    let Graded { summary, unjudged, ungraded, .. } =
+        work.grade_and_go_on(context, &meter, is_led.then_some(&earlier))?;
     meter.clear();
     if is_led {
         // A check of the whole course mentions the prints of an exercise only once.
@@ -75,27 +77,34 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
 
     let standing = (request.source == Source::Exercises).then(|| {
         let limited = followed.as_ref().map(|followed| followed.for_record(&request.selection, &summary, &earlier));
-        let recorded = limited.as_ref().unwrap_or(&summary);
-        let (standing, notes) = progress::record(&context.root, &context.course, &before, recorded);
-        notes.iter().for_each(|note| meter.note(note));
+        let recorded = unjudged.for_record(limited.unwrap_or_else(|| summary.clone()));
+        let (standing, notes) = progress::record(&context.root, &context.course, &before, &recorded);
+        notes.iter().for_each(|note| meter.note_once(note));
         Standing { ungraded, ..standing }
     });
+    let on_a_syllabus = followed.as_ref().zip(standing.as_ref());
     if args.json {
         stdout::print_json(&Json { summary: &summary, score: standing.as_ref().map(|standing| &standing.score) });
-    } else if let Some((followed, standing)) = followed.as_ref().zip(standing.as_ref()) {
-        stdout::print(&show::syllabus::summary(context, &request, &summary, standing, followed));
-        if targets.is_empty() && !args.all {
-            return Ok(Exit::passed(followed.next(&standing.now).is_none()));
-        }
     } else {
-        stdout::print(&show::summary(context, &request, &summary, standing.as_ref()));
+        let show = |summary: &Summary| match on_a_syllabus {
+            Some((followed, standing)) => show::syllabus::summary(context, &request, summary, standing, followed),
+            None => show::summary(context, &request, summary, standing.as_ref()),
+        };
+        stdout::print(&no_verdict::with_results(context, &summary, &unjudged, standing.as_ref(), show));
     }
-    Ok(Exit::passed(all_pass(context, &targets, &summary)))
+    if let Some((followed, standing)) = on_a_syllabus
+        && targets.is_empty()
+        && !args.all
+    {
+        let is_judged = unjudged.without_verdict(&summary).is_empty();
+        return Ok(Exit::passed(is_judged && followed.next(&standing.now).is_none()));
+    }
+    Ok(Exit::passed(all_pass(context, &targets, &request.source, &summary)))
 }
 
 fn load_progress(context: &Context, meter: &Meter) -> Progress {
     let (progress, note) = Progress::load(&context.root);
-    note.iter().for_each(|note| meter.note(note));
+    note.iter().for_each(|note| meter.note_once(note));
     progress
 }
 
@@ -112,13 +121,16 @@ fn request<'c>(context: &Context, args: &CheckArgs, selection: Selection<'c>, so
 }
 
 /// Whether everything that was asked for passes. A chapter that is not written yet can't, if it was asked for by name;
-/// in a run of the whole course it is ignored. Some exercises count [only if they are named](crate::course::Exercise::counts_only_if_named).
-fn all_pass(context: &Context, targets: &[String], summary: &Summary) -> bool {
+/// in a run of the whole course it is ignored. Some exercises count [only if they are named](crate::course::Exercise::counts_only_if_named),
+/// but each of our own solutions has to pass.
+fn all_pass(context: &Context, targets: &[String], source: &Source, summary: &Summary) -> bool {
     let empty = |chapter: &ChapterResult| chapter.exercises.is_empty();
     let asked = targets.is_empty() || !summary.chapters.iter().any(empty);
     let is_named = |id: &str| targets.iter().any(|target| target.split('/').next() == Some(id));
     let counts = |id: &str| {
-        is_named(id) || !context.course.exercise(id).is_some_and(|(_, exercise)| exercise.counts_only_if_named())
+        *source == Source::Solutions
+            || is_named(id)
+            || !context.course.exercise(id).is_some_and(|(_, exercise)| exercise.counts_only_if_named())
     };
     let passed = summary.exercises().filter(|it| counts(&it.id)).all(|it| it.status == ExerciseStatus::Passed);
     asked && passed && summary.exercises().next().is_some()

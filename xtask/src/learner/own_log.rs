@@ -10,7 +10,7 @@ use crate::cli::CheckArgs;
 use crate::course::source::Source;
 use crate::course::target::{self, Selection};
 use crate::course::{Course, Exercise};
-use crate::supervise::grade::{self, Request};
+use crate::supervise::grade::{self, Graded, Request, Work};
 use crate::system::meter::Meter;
 use crate::system::stdout;
 use crate::{Context, Exit, Failure, show};
@@ -24,7 +24,8 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
         selection.chapters.iter().flat_map(|part| &part.exercises).map(|wanted| wanted.exercise).collect();
     let [Exercise { id, on_logs: Some(promise), .. }] = asked[..] else { return Err(no_log(&context.course)) };
     let meter = Meter::new();
-    let grade = |target: String, own_log| -> Result<Summary, Failure> {
+    // If a check has no verdict, this says so, and returns no summary.
+    let grade = |target: String, own_log| -> Result<Option<Summary>, Failure> {
         let selection = target::select(&context.course, &[target])?;
         let source = source.clone();
         let deep = args.deep;
@@ -42,19 +43,22 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
             width,
             whole: false,
         };
-        let summary = grade::grade(context, &request, &meter)?;
+        let Graded { summary, unjudged, .. } = Work::read(context, &request).grade_and_go_on(context, &meter, None)?;
         meter.clear();
-        Ok(summary)
+        let notice = show::no_verdict::notice(context.paint, &summary, &unjudged);
+        notice.iter().for_each(|notice| stdout::print(notice));
+        Ok(notice.is_none().then_some(summary))
     };
     let passes = |summary: &Summary| summary.exercises().all(|exercise| exercise.status == ExerciseStatus::Passed);
-    if !passes(&grade(LOG.to_owned(), false)?) {
+    let Some(of_the_log) = grade(LOG.to_owned(), false)? else { return Ok(Exit::NotPassed) };
+    if !passes(&of_the_log) {
         stdout::print(&format!(
             "Your `{LOG}` does not pass yet, so nothing is run on it: `cargo xtask check {LOG}` says why.\n\n`cargo \
              xtask check {id}` gives your `{id}` a log that works.\n"
         ));
         return Ok(Exit::passed(false));
     }
-    let mut summary = grade(format!("{id}/{promise}"), true)?;
+    let Some(mut summary) = grade(format!("{id}/{promise}"), true)? else { return Ok(Exit::NotPassed) };
     for result in summary.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises).flat_map(|it| &mut it.checks) {
         // The token with the option that has to be typed with it.
         result.replay = result.replay.take().map(|token| format!("{token} --log mine"));
@@ -62,13 +66,17 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
     let text: String = summary.exercises().map(|exercise| show::details(context, exercise)).collect();
     let end = if passes(&summary) {
         format!("Your `{id}` runs on the log that you have written yourself.")
-    } else if passes(&grade(id.to_owned(), false)?) {
-        format!(
-            "Each passes on its own, so one of them relies on something that the other does not promise. `cargo \
-             xtask lesson ch07#{LOG}` explains both sides."
-        )
     } else {
-        format!("Your `{id}` does not pass on the course's own log either: `cargo xtask check {id}` says why.")
+        match grade(id.to_owned(), false)? {
+            None => String::new(),
+            Some(alone) if passes(&alone) => format!(
+                "Each passes on its own, so one of them relies on something that the other does not promise. `cargo \
+             xtask lesson ch07#{LOG}` explains both sides."
+            ),
+            Some(_) => {
+                format!("Your `{id}` does not pass on the course's own log either: `cargo xtask check {id}` says why.")
+            }
+        }
     };
     stdout::print(&format!("{text}\n{end}\n"));
     Ok(Exit::passed(passes(&summary)))

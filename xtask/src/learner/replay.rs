@@ -7,7 +7,7 @@ use crate::course::project::Project;
 use crate::course::source::Source;
 use crate::course::{stories, target};
 use crate::supervise::grade::notes::{NoteKind, token_refusal};
-use crate::supervise::grade::{self, Request, Work};
+use crate::supervise::grade::{self, Graded, Request, Work};
 use crate::system::meter::Meter;
 use crate::system::stdout;
 use crate::{Context, Exit, Failure, show};
@@ -35,8 +35,12 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let width = Some(context.paint.columns().map_or(report::DRAWING_WIDTH, |_| grade::drawing_width(context)));
     let request = Request { own_log, replay, stories, width, whole: args.whole, ..Request::new(selection, source) };
     let meter = Meter::new();
-    let summary = grade::grade(context, &request, &meter)?;
+    let Graded { summary, unjudged, .. } = Work::read(context, &request).grade_and_go_on(context, &meter, None)?;
     meter.clear();
+    if let Some(notice) = show::no_verdict::notice(context.paint, &summary, &unjudged) {
+        stdout::print(&notice);
+        return Ok(Exit::NotPassed);
+    }
     let exercise = summary.exercises().next().expect("a check was selected, so there is a result");
     if let Some(reason) = exercise.checks.first().and_then(token_refusal) {
         return Err(Failure::new(format!("`{}` can't be replayed: {reason}", intake::excerpt(token))));

@@ -7,7 +7,8 @@
 //! - [`viewport`]: which rows of a result a screen shows; `size`: whether a story fits one; [`bar`]: the progress bar.
 //! - [`deep`]: the deep check after a pass; [`syllabus`]: the way on for a learner who follows one.
 //! - [`guide`]: what to read before an exercise, and what is said after a chapter; [`ending`]: after the last one.
-//! - `undecided`: what that verdict means; [`ungraded`]: what a pass shows for no points.
+//! - `no_verdict`: code that was not judged; `undecided`: what that verdict means;
+//!   [`ungraded`]: what a pass shows for no points.
 //! - [`typeset`]: the pages of the lessons; `help`: those of the commands that are programs of their own.
 
 use std::fmt::Write as _;
@@ -29,6 +30,7 @@ pub mod ending;
 pub mod guide;
 pub(crate) mod help;
 mod next;
+pub(crate) mod no_verdict;
 mod size;
 mod stage;
 mod story;

@@ -87,13 +87,27 @@ pub fn machine_failure(end: &End, last_output: &str, reported: Option<&str>, use
             // The answers of a learner's code can exhaust the judge's memory or stack, but can't end it in any other
             // way.
             _ if uses_workers && !is_exhausted(*status, last_output) => {
-                let last = last_output.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("without a word");
+                let last = last_line(last_output).unwrap_or("without a word");
                 Some(format!("the grading program has ended ({status}): {last}"))
             }
             _ => None,
         },
         End::Done | End::OutOfTime | End::Hang | End::Slow | End::Flood | End::Mute => None,
     }
+}
+
+/// What has happened to a program that has ended, or was ended, before its first frame, in half a sentence.
+pub(super) fn silent_start(end: &End, last_output: &str) -> String {
+    let what = match (end, last_line(last_output)) {
+        (End::Died(status), Some(line)) => format!("ended before its first check ({status}: {line})"),
+        (End::Died(status), None) => format!("ended before its first check ({status})"),
+        _ => "did not get as far as its first check".to_owned(),
+    };
+    format!("the grading program {what}; a virus scanner or a lack of memory may be why")
+}
+
+fn last_line(output: &str) -> Option<&str> {
+    output.lines().rev().find(|line| !line.trim().is_empty())
 }
 
 /// Signals that no process gets by a mistake of its own: SIGHUP, SIGINT, SIGKILL, SIGTERM.

@@ -24,18 +24,21 @@ mod build;
 pub mod deep;
 mod jobs;
 pub(crate) mod notes;
+mod progress;
 mod read;
 mod request;
 mod results;
 mod run;
 mod stop;
 pub mod ungraded;
+pub(crate) mod unjudged;
 
 use deep::DeepCheck;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};
 pub use request::{PIPE_COLUMNS, Request, drawing_width};
 pub use results::{result_with_checks, result_without_checks, stages};
+pub use unjudged::Unjudged;
 
 /// Grades what was asked for.
 ///
@@ -128,6 +131,7 @@ impl<'c> Work<'c> {
         meter.begin_step("running the checks");
         let entries: Vec<&Entry<'_>> = chapters.iter().flat_map(|(_, entries)| entries).collect();
         let outcomes = run::run(context, request, &entries, meter)?;
+        let unjudged = Unjudged::of(&entries, &outcomes);
         let mut summary = results::summary(context, &request.source, &chapters, outcomes);
         stories::name_pages(context, &mut summary);
         // One schedule that is fine now does not mean that all are.
@@ -148,6 +152,7 @@ impl<'c> Work<'c> {
             earlier.map(|earlier| ungraded::Check { context, earlier, entries: &entries, passed }.ungraded(compile));
         Ok(Graded {
             summary,
+            unjudged,
             ungraded: ungraded.unwrap_or_default(),
             deep: job.map(|job| DeepCheck::new(job, programs)),
         })
@@ -159,6 +164,8 @@ impl<'c> Work<'c> {
 pub struct Graded {
     /// The verdicts.
     pub summary: Summary,
+    /// The results among them that say nothing about the code.
+    pub unjudged: Unjudged,
     /// What was found out for no points.
     pub ungraded: Vec<Ungraded>,
     /// The program for a deep check, if one exercise was asked for and passes.

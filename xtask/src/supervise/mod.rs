@@ -93,6 +93,8 @@ pub struct Outcome {
     pub misbuilt: Option<String>,
     /// What prevented a verdict, if it was not the learner's code. Such a check is undecided.
     pub fault: Option<String>,
+    /// The checks that are undecided because they were not run to their end, so that they say nothing about the code.
+    pub unjudged: BTreeSet<String>,
     /// The result of a play, or why it was refused, if the job was a play.
     pub played: Option<Result<Answer, String>>,
     /// What each scenario has found by itself, if the job asked for that.
@@ -236,6 +238,14 @@ impl<'w> State<'w> {
         }
     }
 
+    /// Ends a check without a verdict, unless it has one.
+    fn give_up(&mut self, check: &str, message: &str) {
+        if !self.results.contains_key(check) {
+            self.outcome.unjudged.insert(check.to_owned());
+            self.record(CheckResult::new(check, CheckStatus::Undecided, message));
+        }
+    }
+
     fn ended(&mut self, job: &Job, left: &[String], end: End, mut run: Run) {
         if let Some(failure) = run.current.as_mut().and_then(|current| self.known_failure(current)) {
             self.faults = 0;
@@ -249,9 +259,12 @@ impl<'w> State<'w> {
             let why = if end == End::Done { cause::UNKNOWN_CHECK } else { out_of_time };
             // Every process settles at least one check, or else the loop over processes would never end.
             for name in left.iter().filter(|name| self.waiter.wants(name)) {
-                self.record(CheckResult::new(name, CheckStatus::Undecided, why));
+                self.give_up(name, why);
             }
             return;
+        }
+        if !run.has_reported {
+            return self.retry_or_give_up(left, &cause::silent_start(&end, &run.last_output));
         }
         let current = run.current.as_ref().map(|current| current.name.clone());
         let running = current.filter(|name| left.contains(name) && !self.results.contains_key(name));
@@ -320,7 +333,7 @@ impl<'w> State<'w> {
         self.faults = 0;
         let message = format!("No verdict, and your code is not the cause: {why}. Run the check again.");
         for name in checks {
-            self.record(CheckResult::new(name, CheckStatus::Undecided, &message));
+            self.give_up(name, &message);
         }
         self.outcome.fault.get_or_insert_with(|| why.to_owned());
     }

@@ -82,6 +82,8 @@ pub(super) struct Run {
     /// The message for the checks without a verdict, if the current run would take longer than anybody waits.
     pub given_up: Option<String>,
     pub current: Option<Current>,
+    /// Whether any frame has come. None of the learner's code runs before the first one.
+    pub has_reported: bool,
     done: bool,
     /// What prevented a verdict, according to the program itself.
     pub fault: Option<String>,
@@ -141,6 +143,7 @@ impl Run {
             pace: None,
             given_up: None,
             current: None,
+            has_reported: false,
             done: false,
             fault: None,
             last_output: String::new(),
@@ -318,6 +321,7 @@ impl Run {
     }
 
     fn frame(&mut self, frame: Frame, state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
+        self.has_reported = true;
         if frame != Frame::Heartbeat {
             self.own_time.restart();
             self.allowed = self.schedule;

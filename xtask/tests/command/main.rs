@@ -15,6 +15,8 @@ mod editor;
 mod help;
 mod hostile;
 mod huge_run;
+#[cfg(unix)]
+mod no_verdict;
 mod nodes;
 mod plain_cargo;
 mod project;

@@ -10,7 +10,7 @@ use testkit::Ran;
 use crate::checkout::{Checkout, temporary};
 
 /// A grading program in which every check that is asked for holds.
-const EVERY_CHECK_HOLDS: &str = r#"frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
+pub const EVERY_CHECK_HOLDS: &str = r#"frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
 exercise=$2
 for check in $(printf '%s\n' "$@" | sed -n '/^--check$/{n;p;}'); do
     frame '{"started":{"exercise":"'"$exercise"'","check":"'"$check"'"}}'

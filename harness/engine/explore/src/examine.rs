@@ -253,7 +253,7 @@ pub fn examine_without_follow_ups<X: Experiment>(
         let plan = key.plan(experiment);
         let trial = experiment.run(key.run_seed, &plan, Detail::Verdict);
         schedules += 1;
-        on_progress(RunProgress::Aside);
+        on_progress(RunProgress::Schedule(schedules));
         if let Some(finding) = confirm_and_shrink(experiment, &key, &plan, &trial, false, on_progress) {
             return (finding, schedules);
         }

@@ -63,6 +63,10 @@ fn blame(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, Strin
     refused.into_iter().map(|(name, messages)| (name, told(messages))).collect()
 }
 
+/// What rustc and the linkers say if a file can't be written or opened. That can hit one build and spare the next.
+const SIGNS_OF_THE_MACHINE: [&str; 5] =
+    ["(os error ", "No space left on device", "Disk quota exceeded", "Permission denied", "LNK1104"];
+
 /// When no error names a unit, every unit is compiled alone. If that singles out none, the graded code is not at fault.
 fn one_by_one(
     root: &Path,
@@ -81,6 +85,9 @@ fn one_by_one(
     for unit in units {
         let alone = attempt(std::slice::from_ref(unit))?;
         if !alone.success {
+            if SIGNS_OF_THE_MACHINE.iter().any(|sign| alone.error_text().contains(sign)) {
+                return Err(alone.failure(root, NOBODYS));
+            }
             refused.insert(unit.name.clone(), alone.error_text());
         }
     }
@@ -140,6 +147,16 @@ mod tests {
         });
         let told = failure.expect_err("nothing was built").to_string();
         assert!(told.starts_with("cargo could not build the course") && told.contains("failed to download"), "{told}");
+    }
+
+    #[test]
+    fn a_disk_that_fills_up_is_not_blamed_on_the_unit_that_was_being_compiled() {
+        let error = recorded("error", "ld: No space left on device\n", vec![span("<stdin>", "x", true)]);
+        let failure = build_what_compiles(Path::new("/course"), units(), |units| {
+            let is_full = units.iter().any(|unit| unit.name == "thin_pipe");
+            Ok(if is_full { failing(std::slice::from_ref(&error)) } else { succeeding() })
+        });
+        assert!(failure.expect_err("nobody is to blame").to_string().contains("none of the errors is in your files"));
     }
 
     #[test]

@@ -13,6 +13,8 @@ pub(super) struct Entry<'c> {
     pub(super) wanted: &'c Wanted<'c>,
     /// Where the exercise's files are.
     pub(super) unit: Unit,
+    /// Where its code is: in that same place, or in its layers.
+    pub(super) units: Vec<Unit>,
     /// The exercise's source, or why there is none.
     pub(super) source: Result<String, String>,
     /// rustc's messages if it does not compile.
@@ -67,7 +69,7 @@ pub(super) fn read<'c>(context: &Context, request: &'c Request<'c>, skip_stubs: 
         let untouched = skip_stubs && (is_waiting || stub::is_untouched(&context.root, part.chapter, &unit.name, text));
         let warnings = Vec::new();
         let program = None;
-        Entry { wanted, unit, source, compiler, warnings, program, begun, untouched, unwritten_layers }
+        Entry { wanted, unit, units, source, compiler, warnings, program, begun, untouched, unwritten_layers }
     };
     let chapter = |part: &'c Part<'c>| (part, part.exercises.iter().map(|wanted| entry(part, wanted)).collect());
     request.selection.chapters.iter().map(chapter).collect()

@@ -1,10 +1,12 @@
 //! The third step: the checks of each program, in supervised processes.
 
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use report::CheckResult;
 
 use super::jobs;
+use super::progress::DeepProgress;
 use super::read::Entry;
 use super::request::Request;
 use super::stop::Stop;
@@ -28,8 +30,11 @@ pub(super) fn run(
         entries.iter().map(|entry| jobs::shares(job(context, request, entry), request.deep)).collect();
     let jobs: Vec<(&Job, &Stop)> =
         shares.iter().zip(&stops).flat_map(|(shares, stop)| shares.iter().map(move |job| (job, stop))).collect();
+    let checks = jobs.iter().map(|(job, _)| job.checks.len()).sum();
+    let deep = request.deep.then(|| Mutex::new(DeepProgress::of_checks(checks)));
     let parts = jobs::run_each(&jobs, |(job, stop)| {
-        Some(supervise::run_for(&Person { stop, job, meter }, job, &jobs::progress_reporter(job, meter)))
+        let person = Person { stop, job, meter, deep: deep.as_ref() };
+        Some(supervise::run_for(&person, job, &|check, schedules, states| person.sees_work(check, schedules, states)))
     })?;
     let mut parts = parts.into_iter().flatten();
     let whole = |((entry, shares), stop): ((&&Entry<'_>, &Vec<Job>), &Stop)| {
@@ -43,11 +48,31 @@ struct Person<'a> {
     stop: &'a Stop,
     job: &'a Job,
     meter: &'a Meter,
+    /// In a deep check, the meter shows the progress of all jobs together.
+    deep: Option<&'a Mutex<DeepProgress>>,
+}
+
+impl Person<'_> {
+    fn sees_work(&self, check: &str, schedules: u64, states: u64) {
+        match self.deep {
+            Some(deep) => self.show(deep, |progress| progress.advance(&self.job.exercise, check, schedules, states)),
+            None => jobs::progress_reporter(self.job, self.meter)(check, schedules, states),
+        }
+    }
+
+    fn show(&self, deep: &Mutex<DeepProgress>, change: impl FnOnce(&mut DeepProgress)) {
+        let mut progress = deep.lock().unwrap_or_else(PoisonError::into_inner);
+        change(&mut progress);
+        self.meter.detail(progress.to_string());
+    }
 }
 
 impl Waiter for Person<'_> {
     fn sees(&self, result: &CheckResult) {
         self.stop.sees(result);
+        if let Some(deep) = self.deep {
+            self.show(deep, |progress| progress.finish(&self.job.exercise, &result.name));
+        }
     }
 
     fn sees_slow_run(&self, check: &str, run: SlowRun) {
@@ -98,6 +123,7 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
 fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> Option<Outcome> {
     let mut outcome = shares.reduce(|mut one, other| {
         one.checks.extend(other.checks);
+        one.unjudged.extend(other.unjudged);
         one.notes.extend(other.notes);
         one.warnings.extend(other.warnings);
         one.slow_run = one.slow_run.or(other.slow_run);

@@ -1,0 +1,47 @@
+//! What is said about exercises that were not judged. It takes the place of their results, which would read as failures.
+
+use report::{ExerciseStatus, Summary};
+
+use super::{Standing, causes, score, wrapped};
+use crate::supervise::grade::Unjudged;
+use crate::{Context, Paint};
+
+/// The exercises of a run that have no verdict, and why; none if there are no such exercises.
+pub fn notice(paint: Paint, summary: &Summary, unjudged: &Unjudged) -> Option<String> {
+    let open = unjudged.without_verdict(summary);
+    let paragraphs = open.chunk_by(|one, next| one.reason == next.reason).map(|alike| {
+        let ids = Vec::from_iter(alike.iter().map(|it| it.result.id.as_str())).join(", ");
+        let heading =
+            wrapped(paint, &format!("{} {}", paint.strong(&format!("{ids}:")), paint.fault("not judged")), "");
+        let notes: String = alike.iter().map(|it| causes(paint, it.result)).collect();
+        format!("{heading}{}\n{notes}", wrapped(paint, alike[0].reason, "  "))
+    });
+    paragraphs.reduce(|text, next| text + &next)
+}
+
+/// What `check` prints: the results that have a verdict, as `show` formats them, and the [`notice`] above the last line.
+pub fn with_results(
+    context: &Context,
+    summary: &Summary,
+    unjudged: &Unjudged,
+    standing: Option<&Standing>,
+    show: impl FnOnce(&Summary) -> String,
+) -> String {
+    let Some(notice) = notice(context.paint, summary, unjudged) else { return show(summary) };
+    let open = unjudged.without_verdict(summary);
+    let mut judged = summary.clone();
+    for chapter in &mut judged.chapters {
+        chapter.exercises.retain(|result| open.iter().all(|it| it.result.id != result.id));
+    }
+    judged.chapters.retain(|chapter| !chapter.exercises.is_empty());
+    let kept = if standing.is_some() { PROGRESS_IS_KEPT } else { "" };
+    if judged.exercises().all(|result| result.status == ExerciseStatus::NotStarted) {
+        return format!("{notice}{kept}{}", score(context, summary, standing));
+    }
+    let results = show(&judged);
+    let (above, last_line) = results.trim_end().rsplit_once('\n').unwrap_or(("", results.trim_end()));
+    format!("{}\n\n{notice}{kept}{last_line}\n", above.trim_end())
+}
+
+/// Follows the [`notice`] for a learner's own work.
+pub const PROGRESS_IS_KEPT: &str = "This is not a failure, and you keep the progress that you had.\n";

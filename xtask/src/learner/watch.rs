@@ -29,8 +29,8 @@ use crate::show::guide::Pointer;
 use crate::show::{self, Body};
 use crate::supervise::grade::{self, Request};
 use crate::supervise::prepare::Preparer;
-use crate::system::interrupt;
 use crate::system::meter::Meter;
+use crate::system::{interrupt, wrap};
 use crate::{Context, Exit, Failure};
 
 use background::{Background, News};
@@ -402,7 +402,7 @@ impl Watch<'_> {
     }
 
     fn draw(&mut self) -> Result<(), Failure> {
-        let (columns, rows) = crossterm::terminal::size().unwrap_or((80, 24));
+        let (columns, rows) = wrap::terminal_size();
         let size = Size { columns: usize::from(columns.max(10)), rows: usize::from(rows.max(5)) };
         let Shown { points, status, body, next, .. } = self.open_page(size.columns).unwrap_or_else(|| self.content());
         let course = &self.context.course;

@@ -12,9 +12,19 @@ pub fn columns(text: &str) -> usize {
 /// The width to write prose for: that of the terminal, but at most `most`, and 80 when there is no terminal.
 pub fn terminal_columns(most: usize) -> usize {
     let terminal = std::io::IsTerminal::is_terminal(&std::io::stdout());
-    let width = if terminal { crossterm::terminal::size().map_or(80, |(width, _)| usize::from(width)) } else { 80 };
-    // Some terminals answer zero; nobody can read ten columns.
-    if width == 0 { 80 } else { width.clamp(20, most) }
+    let width = if terminal { usize::from(terminal_size().0) } else { 80 };
+    // Nobody can read ten columns.
+    width.clamp(20, most)
+}
+
+/// The columns and rows of the terminal.
+pub(crate) fn terminal_size() -> (u16, u16) {
+    or_usual_size(crossterm::terminal::size().unwrap_or_default())
+}
+
+/// A terminal that does not know its size, such as a serial console or a new container, answers zero.
+fn or_usual_size((columns, rows): (u16, u16)) -> (u16, u16) {
+    (if columns == 0 { 80 } else { columns }, if rows == 0 { 24 } else { rows })
 }
 
 /// Paragraphs wrapped at `width`, every line after `indent`. Indented lines (code) keep their breaks.
@@ -73,6 +83,11 @@ fn fill(words: &[&str], indent: &str, room: usize, out: &mut String) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_terminal_that_does_not_know_its_size_has_the_usual_one() {
+        assert_eq!([(0, 0), (120, 0), (1, 1)].map(or_usual_size), [(80, 24), (120, 24), (1, 1)]);
+    }
 
     #[test]
     fn a_long_value_continues_below_its_own_beginning() {

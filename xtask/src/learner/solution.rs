@@ -58,16 +58,19 @@ fn withheld(
         checks().all(|check| entry.promises.get(&check.name).is_some_and(|it| it.source == source));
     let unchanged =
         entry.last.as_ref().is_some_and(|last| last.source == source) || stage.is_some() && is_stage_unchanged;
+    let followed = Followed::load(context).ok().flatten();
     let passes = match stage {
         Some(stage) => progress.passed_up_to(stage),
-        None => {
-            progress.passed(id) || Followed::load(context).ok().flatten().is_some_and(|it| it.is_done(id, &progress))
-        }
+        None => progress.passed(id) || followed.as_ref().is_some_and(|it| it.is_done(id, &progress)),
     };
     let target = stage.map_or_else(|| id.clone(), Staged::target);
     let (verb, flag) = if takes { ("take", " --take") } else { ("read", "") };
     let anyway = format!("cargo xtask solution {target} --anyway{flag}");
-    let at_hand = progress.current_stage(exercise).filter(|it| stage.is_none() && it.next().is_some());
+    let at_hand = match &followed {
+        Some(followed) => followed.current_stage(exercise, &progress),
+        None => progress.stage_to_work_on(exercise),
+    };
+    let at_hand = at_hand.filter(|it| stage.is_none() && it.next().is_some());
     let only_stage =
         at_hand.map(|it| format!("\nOnly up to your stage: cargo xtask solution {} --anyway{flag}", it.target()));
     match (passes, unchanged) {
@@ -221,8 +224,8 @@ mod tests {
     use testkit::Scratch;
 
     use super::*;
-    use crate::course::progress::tests::{BOTH, course, summary};
-    use crate::course::progress::{Sources, record};
+    use crate::course::progress::tests::{BOTH, course, staged_course, summary};
+    use crate::course::progress::{SCHEMA, Sources, record};
 
     const MINE: &str = "fn f() {\n    1\n}\n";
     const REFERENCE: &str = "fn f() {\n    let a = 2;\n    a\n}\n";
@@ -251,6 +254,17 @@ mod tests {
         assert_eq!(reason(&context), None);
         scratch.write("exercises/ch01-one/src/first.rs", "fn g() {}");
         assert!(reason(&context).expect("it was changed").contains("changed it since"));
+    }
+
+    #[test]
+    fn your_stage_is_the_one_that_was_reached_even_if_an_earlier_one_is_broken() {
+        let (scratch, context) = context("solution-stage");
+        let context = Context { course: staged_course(), ..context };
+        let first = serde_json::json!({ "reached": { "stage": "again" } });
+        let stored = serde_json::json!({ "schema": SCHEMA, "exercises": { "first": first } });
+        scratch.write(".faultlines/progress.json", stored.to_string());
+        let told = reason(&context).expect("no stage passes");
+        assert!(told.ends_with("Only up to your stage: cargo xtask solution first/again --anyway"), "{told}");
     }
 
     #[test]

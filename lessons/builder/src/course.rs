@@ -45,7 +45,7 @@ pub fn read(file: &Path) -> Result<Option<Course>, Problem> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(Problem::new(Location::file(file), format!("cannot be read: {error}"))),
     };
-    toml::from_str(&text)
+    toml::from_str(&xtask::system::settings::with_toml_line_ends(&text))
         .map(Some)
         .map_err(|error| Problem::new(Location::file(file), format!("is not a course: {error}")))
 }

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::course::lesson_picture::Picture;
 use crate::course::lesson_view::View;
 use crate::course::scan::is_snake_case;
+use crate::system::settings::with_toml_line_ends;
 
 pub mod script;
 
@@ -186,7 +187,7 @@ impl LessonPlays {
     }
 
     fn parse(text: &str) -> Result<LessonPlays, String> {
-        let plays: LessonPlays = toml::from_str(text).map_err(|error| error.to_string())?;
+        let plays: LessonPlays = toml::from_str(&with_toml_line_ends(text)).map_err(|error| error.to_string())?;
         let examples = plays.examples.iter().map(|it| (&it.name, &it.steps));
         let mut names = BTreeSet::new();
         for (name, steps) in examples.chain(plays.puzzles.iter().map(|it| (&it.name, &it.steps))) {

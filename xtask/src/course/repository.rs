@@ -8,6 +8,7 @@ use std::path::Path;
 
 use crate::course::version::{File, Version};
 use crate::system::git::Git;
+use crate::system::settings;
 use crate::system::web_address::{SiteAddress, WebAddress};
 
 const FILE: &str = "course.toml";
@@ -43,14 +44,13 @@ pub fn site(root: &Path) -> Option<SiteAddress> {
 }
 
 fn value(root: &Path, key: &str) -> Option<String> {
-    let table: toml::Table = intake::read(&root.join(FILE), crate::course::LIMIT).ok()?.parse().ok()?;
+    let table: toml::Table = settings::read(&root.join(FILE), crate::course::LIMIT).ok()?.value;
     Some(table.get(key)?.as_str()?.to_owned())
 }
 
 /// Whether the `course.toml` of a version names a published book.
 pub fn has_site(version: &Version) -> bool {
-    let table = version.get(FILE).and_then(|file| file.text().parse::<toml::Table>().ok());
-    table.is_some_and(|table| table.contains_key("site"))
+    version.get(FILE).and_then(File::table).is_some_and(|table| table.contains_key("site"))
 }
 
 /// Sets the address in the `course.toml` of a version.
@@ -77,7 +77,7 @@ pub fn with_site_link(readme: &str, site: Option<&SiteAddress>) -> String {
 
 fn set_value(version: &mut Version, key: &str, address: &dyn Display) {
     let Some(file) = version.get_mut(FILE) else { return };
-    let text = file.text();
+    let text = settings::with_toml_line_ends(&file.text());
     let mut lines: Vec<&str> = text.lines().collect();
     lines.retain(|line| line.split('=').next().is_none_or(|name| name.trim() != key));
     // A key below the first table would belong to that table.
@@ -111,6 +111,17 @@ mod tests {
         set(&mut version, &class);
         version[FILE].write(&scratch.0.join(FILE)).unwrap();
         assert_eq!(address(&scratch.0), Some(class));
+    }
+
+    #[test]
+    fn a_setting_is_read_and_written_in_a_file_with_cr_line_ends() {
+        let scratch = Scratch::new("repository-cr");
+        let text = "site = 'https://example.org/old'\r[budget]\r";
+        scratch.write(FILE, text);
+        let mut version = [(FILE.to_owned(), File::new(text))].into();
+        assert!(has_site(&version) && site(&scratch.0).is_some());
+        set_site(&mut version, &"https://example.org/new".parse().unwrap());
+        assert_eq!(version[FILE].text(), "site = \"https://example.org/new/\"\n\n[budget]\n");
     }
 
     #[test]

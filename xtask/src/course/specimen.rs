@@ -88,7 +88,7 @@ fn violated() -> CheckStatus {
 /// The text of a file with Unix line breaks. Git may have put others there, and the text of an edit has to be found.
 pub(crate) fn text_of(path: &Path) -> Result<String, intake::Refused> {
     const LIMIT: intake::Limit = intake::Limit { what: "a file of specimens", size_mib: 16 };
-    Ok(intake::read(path, LIMIT)?.replace("\r\n", "\n"))
+    Ok(intake::read(path, LIMIT)?.replace("\r\n", "\n").replace('\r', "\n"))
 }
 
 /// A file in the folder of specimens.

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use crate::course::checkout::relative;
 use crate::course::lineage::{Lineage, VersionId};
 use crate::course::progress;
-use crate::system::files;
 use crate::system::git::Git;
+use crate::system::{files, settings};
 
 /// A file of the course.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +33,11 @@ impl File {
     /// The contents, as text with LF line ends.
     pub fn text(&self) -> String {
         String::from_utf8_lossy(&self.bytes).replace("\r\n", "\n")
+    }
+
+    /// The contents as TOML, read in the same way as a file on the disk; none if they are not TOML.
+    pub(crate) fn table(&self) -> Option<toml::Table> {
+        Some(settings::of_text(&intake::decode(self.bytes.clone()).ok()?.text).ok()?.value)
     }
 
     /// A number that changes with the contents, but not with the line ends that Windows gives it.

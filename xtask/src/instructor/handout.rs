@@ -219,8 +219,7 @@ fn choice_is_committed(root: &Path, copy: &Version) -> Result<(), Failure> {
 /// The assignment files of a syllabus are handed out, and they are where an instructor is likely to write seeds.
 fn has_no_hidden_seeds(copy: &Version) -> Result<(), Failure> {
     let has_seeds = |file: &File| {
-        let table = intake::decode(file.bytes.clone()).ok().and_then(|read| read.text.parse::<toml::Table>().ok());
-        table.is_some_and(|table| table.get("hidden").is_some_and(|hidden| hidden.get("seeds").is_some()))
+        file.table().is_some_and(|table| table.get("hidden").is_some_and(|hidden| hidden.get("seeds").is_some()))
     };
     let is_assignment = |path: &str| Path::new(path).starts_with(SYLLABUSES) && path.ends_with(".toml");
     let Some((path, _)) = copy.iter().find(|(path, file)| is_assignment(path) && has_seeds(file)) else {

@@ -70,7 +70,13 @@ pub fn read<T: DeserializeOwned>(path: &Path, limit: Limit) -> Result<Settings<T
 /// If the text is no `T`.
 pub fn of_text<T: DeserializeOwned>(text: &str) -> Result<Settings<T>, Unusable> {
     let read = |text: String| Ok(Settings { value: parse(&text)?, text });
-    read(text.to_owned()).or_else(|_: Unusable| read(plain_spaces(text)))
+    let text = with_toml_line_ends(text);
+    read(text.clone()).or_else(|_: Unusable| read(plain_spaces(&text)))
+}
+
+/// The text with LF for each CR that ends a line by itself. TOML has no place for such a CR, so no valid file changes.
+pub fn with_toml_line_ends(text: &str) -> String {
+    Vec::from_iter(text.split("\r\n").map(|part| part.replace('\r', "\n"))).join("\r\n")
 }
 
 /// Reads a text exactly as it is.
@@ -138,6 +144,15 @@ mod tests {
         let utf16: Vec<u8> = "\u{feff}title = 'Übung'\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [&utf16[..], b"title = '\xdcbung'\r\n", "\u{feff}title = 'Übung'".as_bytes()] {
             assert_eq!(title(bytes).as_deref(), Ok("Übung"));
+        }
+    }
+
+    #[test]
+    fn a_file_is_read_with_any_line_ends_and_they_all_count_as_lines() {
+        for end in ["\n", "\r\n", "\r"] {
+            assert_eq!(title(format!("# A note.{end}title = 'x'{end}").as_bytes()).as_deref(), Ok("x"));
+            let told = title(format!("# A note.{end}\r\ntilte = 'x'{end}").as_bytes()).unwrap_err();
+            assert!(told.contains("line 3: ") && told.ends_with("\n  tilte = 'x'"), "{told}");
         }
     }
 

@@ -255,7 +255,9 @@ fn hidden_seeds_in_a_syllabus_stop_the_handout() {
         commit(&scratch.0.join("course"));
         hand_out(&scratch)
     };
-    assert!(with("[hidden]\nseeds = [71]\n").unwrap_err().contains("short/week-01.toml has hidden seeds"));
+    for seeds in ["[hidden]\nseeds = [71]\n", "[hidden]\rseeds = [71]\r", "[hidden]\nseeds\u{a0}= [71]\n"] {
+        assert!(with(seeds).unwrap_err().contains("short/week-01.toml has hidden seeds"));
+    }
     assert!(!scratch.0.join("copy").exists());
     with("# [hidden]\n").unwrap();
     assert!(scratch.0.join("copy/docs/syllabuses/short/week-01.toml").exists());

@@ -30,7 +30,7 @@ pub(super) fn moved(root: &Path, disk: &Version, new: &Version) -> Option<String
 
 /// Keys that a later version has added are ignored.
 fn preset(version: &Version) -> Choice {
-    let table: toml::Table = version.get(choice::PRESET).and_then(|file| file.text().parse().ok()).unwrap_or_default();
+    let table = version.get(choice::PRESET).and_then(|file| file.table()).unwrap_or_default();
     Choice {
         name: table.get("name").and_then(|name| name.as_str()).map(str::to_owned),
         week: table.get("week").and_then(|week| week.as_integer()?.try_into().ok()),

@@ -101,7 +101,7 @@ impl Class {
         text.and_then(|text| Class::parse(&text, named, edition)).map_err(|why| {
             Failure::new(format!(
                 "{} {why}.\n\n--students needs a text file with one name on each line, or a CSV file with headings \
-                 such as `Name` and `ID`.\nIf it has other headings, name them: --columns first=HEADING,last=HEADING,id=HEADING",
+                 such as `Name` and `ID`.\nIf it has other headings, name them: --columns \"first=HEADING,last=HEADING,id=HEADING\"",
                 path.display()
             ))
         })
@@ -115,11 +115,23 @@ impl Class {
             [only] => format!("There is 1 student, {only}."),
             [first, .., last] => format!("There are {} students, from {first} to {last}.", self.students.len()),
         }];
+        lines.extend(self.formatted_id_warning());
         lines.extend(self.notes.iter().take(MAX_NOTES).cloned());
         if self.notes.len() > MAX_NOTES {
             lines.push(format!("Further notes like these: {}.", self.notes.len() - MAX_NOTES));
         }
         lines.join("\n") + "\n\n"
+    }
+
+    /// Such an id can't be read as the plain number, because sheets that were handed out must keep their problems.
+    fn formatted_id_warning(&self) -> Option<String> {
+        let mut ids = self.students.iter().map(|student| &student.identity);
+        let id = ids.find(|id| lookup::unformatted(id) != **id)?;
+        Some(format!(
+            "Warning: a spreadsheet may have formatted the ids. `{id}` gets other problems than `{}`.\n\
+             To get the same problems again, write each id as it was written the first time.",
+            lookup::unformatted(id)
+        ))
     }
 
     /// An error is the rest of a sentence that begins with the name of the file.

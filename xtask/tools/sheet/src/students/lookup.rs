@@ -42,7 +42,7 @@ impl Keys {
 }
 
 /// A spreadsheet may write the id 1001 as `1.001`, `1 001` or `1001.0`.
-fn unformatted(id: &str) -> String {
+pub(super) fn unformatted(id: &str) -> String {
     let whole = [".0", ",0", ".00", ",00"].iter().find_map(|zeros| id.strip_suffix(zeros)).unwrap_or(id);
     let groups: Vec<&str> = whole.split(['.', ',', ' ', '\'', '’']).collect();
     let is_number = groups[1..].iter().all(|group| group.len() == 3) && groups.concat().parse::<u128>().is_ok();

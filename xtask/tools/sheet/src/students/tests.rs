@@ -45,6 +45,19 @@ fn namesakes_are_told_apart_by_their_ids_and_a_repeated_row_is_reported() {
 }
 
 #[test]
+fn an_id_that_a_spreadsheet_has_formatted_keeps_its_problems_and_gets_a_warning() {
+    for id in ["1001.0", "1001,00", "1.001", "1 001"] {
+        let list = format!("name;id\nAnn;7\nBo;{id}");
+        for edition in [Edition::First, Edition::Second] {
+            assert_eq!(identities(&list, edition), ["7", id]);
+        }
+        let summary = parse(&list).unwrap().summary();
+        assert!(summary.contains(&format!("`{id}` gets other problems than `1001`")), "{summary}");
+    }
+    assert!(!parse("name;id\nAnn;007\nBo;bo.0\nCy;12.5").unwrap().summary().contains("Warning"));
+}
+
+#[test]
 fn a_list_that_could_be_misread_is_refused_with_the_reason() {
     let too_many: String = (0..=MAX_STUDENTS).map(|id| format!("{id}\n")).collect();
     let lists = [

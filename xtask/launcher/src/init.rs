@@ -90,8 +90,25 @@ fn in_the_way(folder: &Path) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-/// `folder` as one word of a command.
+/// `folder` as one word of a command. It follows `xtask::system::shell::word`, on which the launcher can't depend.
 fn typed(folder: &Path) -> String {
     let word = folder.display().to_string();
-    if word.contains(' ') { format!("\"{word}\"") } else { word }
+    if word.chars().all(|c| c.is_alphanumeric() || "-_./:".contains(c)) {
+        word
+    } else if word.contains(['$', '`', '!', '"', '“', '”', '„']) || word.contains(r"\\") || word.ends_with('\\') {
+        format!("'{}'", word.replace('\'', if cfg!(windows) { "''" } else { r"'\''" }))
+    } else {
+        format!("\"{word}\"")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_is_quoted_if_a_shell_would_change_its_name() {
+        let typed = ["../mine", "Ann's", "ds(2)", r"C:\ds", "$5"].map(|name| typed(Path::new(name)));
+        assert_eq!(typed, ["../mine", r#""Ann's""#, r#""ds(2)""#, r#""C:\ds""#, "'$5'"]);
+    }
 }

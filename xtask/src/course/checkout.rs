@@ -11,6 +11,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 use crate::Failure;
+use crate::system::shell;
 
 /// The listing at the top of a handout. It also marks a copy as one.
 pub(crate) const HANDOUT_LISTING: &str = "handout.json";
@@ -118,8 +119,7 @@ fn shell_path_from(here: &Path, path: &Path) -> String {
 
 /// `path` as one word of a command.
 pub fn quoted(path: &Path) -> String {
-    let word = path.display().to_string();
-    if word.contains(' ') { format!("\"{word}\"") } else { word }
+    shell::word(path)
 }
 
 #[cfg(test)]

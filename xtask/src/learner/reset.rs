@@ -68,10 +68,12 @@ pub fn restore_stub(context: &Context, chapter: &Chapter, exercise: &Exercise) -
 
 /// The lines that say where the former text of the file at `path` is kept.
 pub(super) fn how_to_get_back(root: &Path, kept: &Path, path: &Path) -> [String; 3] {
+    // Of the shells on Windows, cmd.exe has no `cp`, and Git Bash, which sets this variable, has no `copy`.
+    let copy = if cfg!(windows) && std::env::var_os("MSYSTEM").is_none() { "copy" } else { "cp" };
     [
         format!("What you had is kept in {}.", relative(root, kept)),
         "To get it back:".to_owned(),
-        format!("  {} {} {}", if cfg!(windows) { "copy" } else { "cp" }, shell_path(kept), shell_path(path)),
+        format!("  {copy} {} {}", shell_path(kept), shell_path(path)),
     ]
 }
 

@@ -194,7 +194,7 @@ pub(super) fn advice(
 /// The lesson of the stage at hand, and then that of an earlier stage whose promise is broken.
 pub(super) fn lessons(context: &Context, view: &StageView<'_>) -> String {
     let command = |stage: Staged<'_>| format!("cargo xtask lesson {}", stage.target());
-    let earlier = view.earlier_stage().map(|stage| format!("        {} (stage {})\n", command(stage), stage.number));
+    let earlier = view.earlier_stage().map(|stage| format!("        stage {}: {}\n", stage.number, command(stage)));
     format!("{} {}\n{}", context.paint.dim("lesson:"), command(view.stage()), earlier.unwrap_or_default())
 }
 

@@ -377,7 +377,7 @@ mod stages {
             "the end ◀\n\n✗ Broken promise from stage 1: It is sent\n  No reply came.\n",
             "  note      line 3: a sleep\n",
             "next:   edit ",
-            "lesson: cargo xtask lesson first/again\n        cargo xtask lesson first/once (stage 1)\nhint:   ",
+            "lesson: cargo xtask lesson first/again\n        stage 1: cargo xtask lesson first/once\nhint:   ",
             "first, stage 2 of 3: Ask again (5 of 7 points)\n0 of 2 chapters passed\n",
         ];
         has_in_order(&text, &parts);

@@ -14,6 +14,7 @@ pub mod paint;
 pub mod printed;
 pub mod priority;
 pub mod settings;
+pub mod shell;
 pub mod stdout;
 pub mod web_address;
 pub(crate) mod words;

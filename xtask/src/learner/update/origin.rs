@@ -27,9 +27,10 @@ fn how(root: &Path) -> String {
         format!("To follow its repository:\n  git remote add course {url}\n  cargo xtask update course/main\n\n")
     });
     format!(
-        "Name the new version of the course:\n  \
-         cargo xtask update ../course.tar.gz   an archive, or the folder it unpacks to\n  \
-         cargo xtask update upstream/main      a branch, tag or commit of git\n\n{}\
+        "Name the new version of the course. It may be an archive, or the folder it unpacks to:\n  \
+         cargo xtask update ../course.tar.gz\n\
+         Or it may be a branch, tag or commit of git:\n  \
+         cargo xtask update upstream/main\n\n{}\
          In a course from `faultlines init`, install the new `faultlines` and run `faultlines update`.",
         remote.unwrap_or_default()
     )

@@ -13,7 +13,7 @@ use clap::Parser;
 use xtask::Failure;
 use xtask::course::checkout;
 use xtask::supervise::grade;
-use xtask::system::interrupt;
+use xtask::system::{interrupt, shell};
 
 use crate::adjust::{adjust, mark_out_of_time_not_graded};
 use crate::backend::{Backend, Class, PreparedGrader, ReportData};
@@ -378,7 +378,7 @@ fn describe_output_paths(folder: &Path, outputs: &Outputs) -> String {
     lines.extend(describe_page_paths(outputs));
     lines.push(format!("To change a mark (docs/grading/marks.md): {}", overrides::path_for(folder).display()));
     if outputs.html.is_none() {
-        let folder = shell_quote(&folder.to_string_lossy());
+        let folder = shell::word(folder);
         lines.push(format!("Other reports, without grading again: cargo xtask grade merge {folder} --html DIR"));
     }
     lines.join("\n")
@@ -398,7 +398,7 @@ fn describe_page_paths(outputs: &Outputs) -> Vec<String> {
 
 /// The command that resumes the run.
 fn resume_instructions(folder: &Path) -> String {
-    let args: Vec<String> = std::env::args_os().skip(1).map(|arg| shell_quote(&arg.to_string_lossy())).collect();
+    let args: Vec<String> = std::env::args_os().skip(1).map(shell::word).collect();
     let again = args.iter().any(|arg| arg == "--resume");
     let resume = if again { "" } else { "--resume " };
     format!(
@@ -406,15 +406,6 @@ fn resume_instructions(folder: &Path) -> String {
         folder.display(),
         args.join(" ")
     )
-}
-
-/// Quotes a word so that a shell reads it as one word.
-fn shell_quote(word: &str) -> String {
-    let plain = |c: char| c.is_alphanumeric() || "-_./=:,+@%".contains(c);
-    if !word.is_empty() && word.chars().all(plain) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', "'\\''"))
 }
 
 #[cfg(test)]
@@ -467,19 +458,11 @@ mod tests {
     #[test]
     fn the_last_lines_say_where_the_pages_are_or_how_to_get_some() {
         let text = |outputs: Outputs| describe_output_paths(Path::new("a b"), &outputs);
-        let next = "Other reports, without grading again: cargo xtask grade merge 'a b' --html DIR";
+        let next = "Other reports, without grading again: cargo xtask grade merge \"a b\" --html DIR";
         let change = "To change a mark (docs/grading/marks.md): a b/overrides.toml";
         assert_eq!(text(Outputs::default()), format!("Results: a b\n{change}\n{next}"));
         let both = Outputs { html: Some("p".into()), handout: Some("h".into()), ..Outputs::default() };
         let handout = "Pages to hand out: h/students\nWho gets which page (for you only): h/pages.csv";
         assert_eq!(text(both), format!("Results: a b\nPages for you: p/index.html\n{handout}\n{change}"));
-    }
-
-    #[test]
-    fn a_word_is_quoted_as_a_shell_needs_it() {
-        assert_eq!(shell_quote("--out=a/b.c"), "--out=a/b.c");
-        assert_eq!(shell_quote("a b"), "'a b'");
-        assert_eq!(shell_quote("it's"), r"'it'\''s'");
-        assert_eq!(shell_quote(""), "''");
     }
 }

@@ -175,6 +175,6 @@ fn options(source: &Source) -> String {
     match source {
         Source::Exercises => String::new(),
         Source::Solutions => " --solutions".to_owned(),
-        Source::Folder(folder) => format!(" --root \"{}\"", folder.display()),
+        Source::Folder(folder) => format!(" --root {}", checkout::quoted(folder)),
     }
 }

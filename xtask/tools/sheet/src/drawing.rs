@@ -4,6 +4,7 @@ use std::path::Path;
 
 use problems::Edition;
 use xtask::course::progress;
+use xtask::system::shell;
 use xtask::{Context, Failure};
 
 use crate::cli::DrawArgs;
@@ -76,7 +77,7 @@ fn report(sheet: &Sheet, folder: &Path, paper: &Paper) -> String {
     text += &format!("{:<9} {}\n\nOpen the pages in a browser to print them.\n", "seed", sheet.seed);
     text += &answer_pages::note(paper);
     if is_for_a_class {
-        text += &format!("To mark, fill in the responses and run: cargo xtask sheet mark \"{}\"\n", folder.display());
+        text += &format!("To mark, fill in the responses and run: cargo xtask sheet mark {}\n", shell::word(folder));
     }
     text + &sheet.seed.warnings()
 }

@@ -5,7 +5,7 @@ fn main() {
     if std::env::var_os("CARGO_CFG_MADSIM").is_none() {
         println!(
             "cargo::error=madsim is not a simulator without the flag in benches/.cargo/config.toml, and cargo has not \
-             read that file. Start cargo inside benches/ (`cd benches && cargo run --release`), and without RUSTFLAGS \
+             read that file. Start cargo inside benches/ (`cargo run --release`), and without RUSTFLAGS \
              in the environment: it replaces the flags in the file."
         );
     }

@@ -1,11 +1,8 @@
 //! Benchmarks of the simulator and the checkers. The simulator is compared with its peers in one run, each on one
 //! thread.
 //!
-//! ```text
-//! cd benches && cargo run --release              everything
-//! cargo run --release -- deliveries              one part: deliveries, simulations, transactions, histories
-//! cargo run --release -- --rounds 9              more rounds
-//! ```
+//! In `benches/`, `cargo run --release` runs everything. After `--`, name a part (`deliveries`, `simulations`,
+//! `transactions` or `histories`), or ask for more rounds with `--rounds 9`.
 //!
 //! - [`work`]: the exact workload of every contestant, and the proof that it was done.
 //! - [`ours`], [`bare`], [`turmoil_peer`], [`madsim_peer`]: the contestants.

@@ -1,5 +1,6 @@
 //! What a failure looks like, for the first mutant of every exercise: the report is what teaches, so a change in it is
-//! looked at before it is accepted (`cargo insta review`, or `INSTA_UPDATE=always cargo test -p xtask --test failures`).
+//! looked at before it is accepted (`cargo insta review`, or
+//! `cargo --config "env.INSTA_UPDATE='always'" test -p xtask --test failures`).
 //!
 //! The mutants are graded as a submission is, in a folder of their own.
 

@@ -191,6 +191,18 @@ fn each_stage_of_the_fallacies_names_its_fallacy_and_its_exercise_in_few_words()
     }
 }
 
+/// Cargo would build a program in an exercise's crate for every check, so these crates have none.
+#[test]
+fn the_manual_explains_what_cargo_run_says_in_the_folder_of_an_exercise() {
+    let context = context();
+    let folder = context.root.join("exercises").join(&context.course.chapters[0].dir);
+    let ran = Command::new(env!("CARGO")).args(["run", "--offline"]).current_dir(&folder).output();
+    let said = String::from_utf8(ran.expect("cargo starts").stderr).expect("an error is text");
+    let error = "a bin target must be available for `cargo run`";
+    assert!(said.contains(error), "{said}");
+    assert!(read(&context.root.join("docs/troubleshooting.md")).contains(error));
+}
+
 /// An exercise that differs from its stub counts as begun, and leads a newcomer past the warm-up. An author may have
 /// work in `exercises/`, so this looks at the last commit.
 #[test]

@@ -1,6 +1,7 @@
 //! The recorded runs in `lessons/plays/recorded` show what the reference solutions do, and nothing else.
 //!
-//! After a change that alters a run: `FAULTLINES_RECORD=1 cargo test -p ch01-solutions --test examples`.
+//! After a change that alters a run:
+//! `cargo --config "env.FAULTLINES_RECORD='1'" test -p ch01-solutions --test examples`.
 
 #![cfg(all(feature = "fallacies", feature = "flaky_rpc", feature = "chatty_reads", feature = "moving_targets"))]
 
@@ -95,8 +96,8 @@ fn the_recorded_runs_are_the_ones_that_the_code_makes() {
         assert!(
             fs::read_to_string(&path).is_ok_and(|recorded| recorded == run),
             "{} is not the run that the code makes. If the run was meant to change, record it with \
-             `FAULTLINES_RECORD=1 cargo test -p ch01-solutions --test examples`, and reread its steps in \
-             lessons/plays/{id}.toml.",
+             `cargo --config \"env.FAULTLINES_RECORD='1'\" test -p ch01-solutions --test examples`, and \
+             reread its steps in lessons/plays/{id}.toml.",
             path.display()
         );
         paths.push(path);

@@ -1,6 +1,7 @@
 //! The lesson's figure shows what the reference solution does, and nothing else.
 //!
-//! After a change that moves the curves: `UPDATE_FIGURES=1 cargo test -p ch01-solutions --test figure`.
+//! After a change that moves the curves:
+//! `cargo --config "env.UPDATE_FIGURES='1'" test -p ch01-solutions --test figure`.
 
 use std::path::Path;
 
@@ -19,7 +20,7 @@ fn the_figure_of_the_lesson_is_the_one_that_the_solution_draws() {
     assert!(
         committed == svg,
         "{} is not what this run draws. If the curves were meant to move: \
-         UPDATE_FIGURES=1 cargo test -p ch01-solutions --test figure",
+         cargo --config \"env.UPDATE_FIGURES='1'\" test -p ch01-solutions --test figure",
         path.display()
     );
 }

@@ -1,6 +1,7 @@
 //! The lesson's figure shows what the reference solution does, and nothing else.
 //!
-//! After a change that moves it: `UPDATE_FIGURES=1 cargo test -p ch06-solutions --test figure`.
+//! After a change that moves it:
+//! `cargo --config "env.UPDATE_FIGURES='1'" test -p ch06-solutions --test figure`.
 
 #![cfg(feature = "sequence_crdt")]
 
@@ -23,7 +24,7 @@ fn the_figure_of_the_lesson_is_the_one_that_the_solution_draws() {
         assert!(
             committed == drawn,
             "{} is not what this run draws. If it was meant to change: \
-             UPDATE_FIGURES=1 cargo test -p ch06-solutions --test figure",
+             cargo --config \"env.UPDATE_FIGURES='1'\" test -p ch06-solutions --test figure",
             path.display()
         );
     }

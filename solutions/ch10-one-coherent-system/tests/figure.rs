@@ -1,6 +1,7 @@
 //! The lessons' figures show what the reference solutions do, and nothing else.
 //!
-//! After a change that moves the curves: `UPDATE_FIGURES=1 cargo test -p ch10-solutions --test figure`.
+//! After a change that moves the curves:
+//! `cargo --config "env.UPDATE_FIGURES='1'" test -p ch10-solutions --test figure`.
 
 use std::path::Path;
 
@@ -66,7 +67,7 @@ fn assert_is_in_the_lesson(file: &str, svg: &str) {
     assert!(
         committed == svg,
         "{} is not what this run draws. If the curves were meant to move: \
-         UPDATE_FIGURES=1 cargo test -p ch10-solutions --test figure",
+         cargo --config \"env.UPDATE_FIGURES='1'\" test -p ch10-solutions --test figure",
         path.display()
     );
 }

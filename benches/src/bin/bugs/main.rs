@@ -2,7 +2,8 @@
 //! cluster, exchange by exchange; a search message by message, as Stateright does it; and random schedules.
 //!
 //! ```text
-//! cd benches && cargo run --release --bin bugs
+//! cd benches
+//! cargo run --release --bin bugs
 //! ```
 //!
 //! All three run the same code (`protocol`) on one thread. Stateright is stopped after two million states, and the

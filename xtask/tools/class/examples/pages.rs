@@ -1,7 +1,7 @@
 //! Writes the pages of a class, to look at:
 //!
 //! ```text
-//! cargo run -p class --example pages -- FOLDER [CHECK.json SOURCES]…
+//! Usage: cargo run -p class --example pages -- FOLDER [CHECK.json SOURCES]…
 //! ```
 //!
 //! The students are invented, some of them to break a page. The exception is those whose results are given: each

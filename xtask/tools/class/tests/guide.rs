@@ -103,11 +103,11 @@ fn every_link_leads_to_a_file_and_a_heading() {
     assert!(links > 20, "{links}");
 }
 
-/// What follows `cargo xtask grade` on each line that has it, up to a comment or the end of the code.
+/// What follows `cargo xtask grade` on each line that has it, up to the end of the code.
 fn commands(text: &str) -> Vec<Vec<String>> {
     let lines = text.lines().flat_map(|line| line.split("cargo xtask grade").skip(1));
     let of = |rest: &str| {
-        let code = rest.split(['`', '#', '>', ';', '|', '&']).next().unwrap_or_default();
+        let code = rest.split(['`', '>', ';', '|', '&']).next().unwrap_or_default();
         code.split_whitespace().filter(|word| !word.starts_with('…')).map(str::to_owned).collect()
     };
     lines.map(of).collect()

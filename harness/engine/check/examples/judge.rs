@@ -1,7 +1,7 @@
 //! Judges histories of your own.
 //!
 //! ```text
-//! cargo run --release -p check --example judge -- --model register|kv|lists FILE…
+//! cargo run --release -p check --example judge -- --model MODEL FILE…
 //! ```
 //!
 //! prints one line per file, `FILE VERDICT MILLIS`, and nothing else. The formats are those of [`check::format`]:

@@ -28,10 +28,10 @@
 //! In the search for a linearization, a *guess* is an operation whose outcome is unknown, and that the search places in
 //! its order.
 //!
-//! You can judge a history of your own, in one of the formats of [`mod@format`]:
+//! You can judge a history of your own, in one of the formats of [`mod@format`]. `MODEL` is `register`, `kv` or `lists`:
 //!
 //! ```text
-//! cargo run --release -p check --example judge -- --model register|kv|lists FILE…
+//! cargo run --release -p check --example judge -- --model MODEL FILE…
 //! ```
 //!
 //! Start at [`linearizability`].

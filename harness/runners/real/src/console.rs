@@ -145,11 +145,11 @@ impl Console<'_> {
         screen::paragraph(&match self.store.map(|store| store.values) {
             Some(Values::Strings) => format!(
                 "Any node answers {}. In another terminal:\n  redis-cli -p {port} set greeting hello\n  \
-                 redis-benchmark -p {port} -t set,get -n 5000",
+                 redis-benchmark -p {port} -t \"set,get\" -n 5000",
                 known_commands(Values::Strings)
             ),
             Some(Values::Lists) => format!(
-                "Any node answers {}. In another terminal:\n  \
+                "Any node answers {}. In another terminal, with bash or zsh:\n  \
                  printf 'multi\\nappend ann 1\\nappend joe 2\\nget ann\\nexec\\n' | redis-cli -p {port}",
                 known_commands(Values::Lists)
             ),

@@ -96,5 +96,8 @@ fn every_generator_of_a_recorded_exercise_is_recorded() {
     if is_recording {
         return std::fs::write(RECORD, recorded + &missing).unwrap();
     }
-    assert!(missing.is_empty(), "Not recorded:\n{missing}\nRun `FAULTLINES_RECORD=1 cargo test -p judge`.");
+    assert!(
+        missing.is_empty(),
+        "Not recorded:\n{missing}\nRun `cargo --config \"env.FAULTLINES_RECORD='1'\" test -p judge`."
+    );
 }

@@ -21,7 +21,7 @@ pub fn assert_is_stored(command: &str, program: &str) {
     assert!(
         fs::read_to_string(&path).is_ok_and(|stored| stored == today),
         "`cargo xtask {command} --help` prints {file}, which differs from the program's own help:\n\n{today}\n\
-         To write the file again, run:\n  {UPDATE_ENV}=1 cargo test -p {package} the_stored_help"
+         To write the file again, run:\n  cargo --config \"env.{UPDATE_ENV}='1'\" test -p {package} the_stored_help"
     );
 }
 

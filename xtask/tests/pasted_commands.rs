@@ -22,14 +22,6 @@ const SHELLS: [&str; 3] = ["bash", "zsh", "powershell"];
 /// Folders with what is built, what learners write, and what tests feed to the course.
 const SKIPPED_FOLDERS: [&str; 6] = ["target", "book", "node_modules", "exercises", "projects", "snapshots"];
 
-/// Files whose commands are still to be corrected.
-const UNCHECKED: [&str; 4] = [
-    "CHANGELOG.md",
-    "xtask/src/author/ci/programs.rs",
-    "xtask/src/author/prove/searches.rs",
-    "xtask/tests/released/README.md",
-];
-
 fn is_among(names: &str, word: &str) -> bool {
     names.split(' ').any(|name| name == word)
 }
@@ -239,7 +231,7 @@ fn every_command_can_be_pasted_into_any_shell_or_names_its_own() {
     let paths = files(testkit::root());
     assert!(paths.iter().any(|path| path == "docs/commands.md"));
     let mut found = Vec::new();
-    for path in paths.iter().filter(|path| !UNCHECKED.contains(&path.as_str())) {
+    for path in &paths {
         let text = fs::read_to_string(testkit::root().join(path)).unwrap_or_default().replace("\r\n", "\n");
         found.extend(in_file(path, &text).into_iter().map(|command| format!("{path}: {command}")));
     }

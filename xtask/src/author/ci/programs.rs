@@ -1,9 +1,9 @@
 //! Running test programs, a few at a time.
 //!
 //! `test` and `ci` print the wall time and the CPU time of each program. With `RUST_TEST_THREADS=1` they also print the
-//! CPU time of each slow test:
+//! CPU time of each slow test. In bash or zsh:
 //!
-//! ```text
+//! ```bash
 //! RUST_TEST_THREADS=1 cargo xtask ci --push > target/ci.log
 //! grep '^ *[0-9]* s of CPU' target/ci.log | sort -rn | head
 //! ```

@@ -21,7 +21,8 @@ const FILE: &str = "xtask/src/author/prove/searches.txt";
 
 const HEADER: &str = "\
 # The searches of each solution, as `EXERCISE CHECK SEARCH: GAPS`. A search without gaps is `complete`.
-# docs/search.md explains the gaps. `FAULTLINES_RECORD=1 cargo xtask prove ID` writes the lines of an exercise.
+# docs/search.md explains the gaps.
+# `cargo --config \"env.FAULTLINES_RECORD='1'\" xtask prove ID` writes the lines of an exercise.
 ";
 
 /// The gaps of each search, by the search's exercise and then by its check and name.
@@ -86,7 +87,7 @@ fn differences(record: &Record, exercise: &str, searches: &[Searched]) -> Vec<St
         };
         Some(format!(
             "the search `{search}` of the solution {change}, but {FILE} has `{recorded}`. If that is intended, run \
-             `FAULTLINES_RECORD=1 cargo xtask prove {exercise} --specimen solution`"
+             `cargo --config \"env.FAULTLINES_RECORD='1'\" xtask prove {exercise} --specimen solution`"
         ))
     };
     record.get(exercise).into_iter().flatten().filter_map(difference).collect()

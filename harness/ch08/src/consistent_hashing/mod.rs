@@ -111,7 +111,9 @@ fn table(make: Make) -> Vec<ValueCheck> {
 
         promise(NEW_WEIGHT, make, moves::few_move, &[PLACED])
             .random("one_weight", runs(3), |_| changes::one_weight(Plain))
-            .random("many_weights", runs(1), |nth| changes::many_weights(Plain, nth, &[Small])),
+            .random("many_weights", runs(1), |nth| changes::many_weights(Plain, nth, &[Small]))
+            .testing(WEIGHTS)
+                .scripted("changed_weights", runs(2), listed(fleets::changed_weights)),
 
         promise(REPLICAS_APART, make, lists::are_apart, &[SPREAD])
             .scripted("short_lists", runs(3), listed(fleets::short_lists))

@@ -18,4 +18,5 @@ const ENOUGH_REPLICAS: &str = "A key has as many replicas as were asked for";
 const ONLY_MEMBERS: &str = "Only members of the fleet hold keys";
 const ONE_MEMBER_EACH: &str = "Each key is assigned to one member";
 const NO_CHANGE: &str = "No key moves while the members and their weights stay the same";
+const WEIGHT_IS_SET: &str = "A member that joins again gets the share of its new weight";
 const DIRECTION: &str = "A member loses no key when its weight grows, and gains none when it shrinks";

@@ -9,9 +9,10 @@ use std::collections::BTreeMap;
 use explore::{Evidence, Verdict, Violation};
 use render::explain::thousands;
 
+use super::WEIGHT_IS_SET;
 use super::evidence::{JUDGED, PLACED};
 use crate::consistent_hashing::contract::{FAIR_KEYS, MAX_PERCENT, MIN_PERCENT, Member};
-use crate::consistent_hashing::world::{Fleet, Load, Make};
+use crate::consistent_hashing::world::{Extra, Fleet, Load, Make};
 use crate::consistent_hashing::{EVEN_SPREAD, WEIGHTS};
 
 /// Loads are suspicious if their standard deviation is above this percentage of the fair share. A ring with a hundred
@@ -53,7 +54,7 @@ fn are_suspicious(errors: &[u64]) -> bool {
 /// Judges the loads of one fleet, and returns how far each is from its fair share, in percent. A message begins with
 /// `context`.
 fn load_errors(make: &Make, load: &Load, context: &str, evidence: &mut Evidence) -> Result<Vec<u64>, Violation> {
-    let placement = load.fleet.placement(*make);
+    let placement = load.placement(*make);
     let mut owned: BTreeMap<Member, u64> = BTreeMap::new();
     for owner in placement.replicas(load.keys, 1).iter().filter_map(|places| places.first()) {
         evidence.count(PLACED);
@@ -82,8 +83,13 @@ fn load_errors(make: &Make, load: &Load, context: &str, evidence: &mut Evidence)
             let weight = load.fleet.weight(member);
             let total = load.fleet.total_weight();
             let are_alike = members.iter().all(|other| load.fleet.weight(*other) == weight);
+            let title = match load.extra {
+                Extra::FirstWeight(_) => WEIGHT_IS_SET,
+                _ if are_alike => EVEN_SPREAD,
+                _ => WEIGHTS,
+            };
             return Err(Violation::of(
-                if are_alike { EVEN_SPREAD } else { WEIGHTS },
+                title,
                 format!(
                     "{context}{member} owns {} keys, which is {} % of its fair share",
                     thousands(owns),

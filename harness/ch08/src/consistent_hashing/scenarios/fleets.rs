@@ -110,6 +110,15 @@ pub fn chosen_weights() -> Vec<Load> {
     ]
 }
 
+/// A member's weight shrinks or grows to that in a fleet of [`chosen_weights`]. Finds a `join` that leaves a member
+/// with the share of its old weight, which moves no key and so keeps the rule about moves. Stage 2 has judged the same
+/// fleet and keys, so a placement that depends only on its fleet needs no further luck.
+pub fn changed_weights() -> Vec<Load> {
+    let unchanged = chosen_weights().swap_remove(0);
+    let weights = unchanged.fleet.0.values().rev();
+    weights.map(|weight| Load { extra: Extra::FirstWeight(*weight), ..unchanged.clone() }).collect()
+}
+
 /// Members of unequal weights: with the least and the greatest name, and as many as a fleet may have. Finds overflows
 /// and fixed capacities.
 pub fn greatest_fleets() -> Vec<Load> {

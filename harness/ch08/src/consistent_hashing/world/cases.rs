@@ -6,15 +6,17 @@ use std::fmt;
 
 use render::explain::plural;
 
-use super::fleet::{Fleet, Step, steps_in_words};
+use super::fleet::{Fleet, Step, members_in_words, steps_in_words};
+use super::instance::{Instance, Make};
 use super::keys::Keys;
+use crate::consistent_hashing::contract::Member;
 
 /// A fleet and keys to place.
 #[derive(Clone, Debug)]
 pub struct Load {
     pub fleet: Fleet,
     pub keys: Keys,
-    /// The number of replicas asked for, or the slack in percent, where that matters.
+    /// The number of replicas asked for, the slack in percent, or an earlier weight, where that matters.
     pub extra: Extra,
 }
 
@@ -23,8 +25,24 @@ impl Load {
     pub fn replicas(&self) -> usize {
         match self.extra {
             Extra::Replicas(count) => count,
-            Extra::None | Extra::SlackPercent(_) => 1,
+            Extra::None | Extra::SlackPercent(_) | Extra::FirstWeight(_) => 1,
         }
+    }
+
+    /// A placement of the fleet, whose members may have had another weight first.
+    pub fn placement(&self, make: Make) -> Box<dyn Instance> {
+        let Extra::FirstWeight(first) = self.extra else { return self.fleet.placement(make) };
+        let mut placement = make();
+        self.fleet.members().for_each(|member| placement.join(member, first));
+        for member in self.changed_from(first) {
+            placement.join(member, self.fleet.weight(member));
+        }
+        placement
+    }
+
+    /// The members whose weight is not `first`.
+    fn changed_from(&self, first: u32) -> Vec<Member> {
+        self.fleet.members().filter(|member| self.fleet.weight(*member) != first).collect()
     }
 }
 
@@ -34,6 +52,8 @@ pub enum Extra {
     None,
     Replicas(usize),
     SlackPercent(u32),
+    /// All members join with this weight. Those that have another weight in the fleet then join again.
+    FirstWeight(u32),
 }
 
 impl fmt::Display for Load {
@@ -41,6 +61,10 @@ impl fmt::Display for Load {
         write!(out, "{} and {}", self.fleet, self.keys)?;
         match self.extra {
             Extra::None => Ok(()),
+            Extra::FirstWeight(weight) => {
+                let changed = members_in_words(&self.changed_from(weight));
+                write!(out, "; {changed} first joined with weight {weight}, and then again with the weight shown")
+            }
             Extra::Replicas(usize::MAX) => out.write_str(", as many replicas as possible"),
             Extra::Replicas(count) => write!(out, ", {} each", plural(count as u64, "replica")),
             Extra::SlackPercent(percent) => {

@@ -91,6 +91,18 @@ fn crashes_and_delays_put_a_deadline_off_but_duplicates_do_not() {
 }
 
 #[test]
+fn crashes_that_overlap_or_touch_make_one_outage() {
+    /// With n5 gone, n1 can't recover until n3 is back.
+    fn crash_n3(faults: &mut Timeline<Recovering>, outages_ms: [(u64, u64); 2]) {
+        faults.at_ms(1).crash(n(5));
+        outages_ms.into_iter().for_each(|(at_ms, for_ms)| faults.at_ms(at_ms).crash_for(n(3), for_ms));
+    }
+    assert_eq!(first_chance_ms(|faults| crash_n3(faults, [(10, 990), (500, 4_500)])), Some(7_000));
+    assert_eq!(first_chance_ms(|faults| crash_n3(faults, [(1_000, 4_000), (10, 990)])), Some(7_000));
+    assert_eq!(first_chance_ms(|faults| crash_n3(faults, [(10, 990), (500, 100)])), Some(3_000));
+}
+
+#[test]
 fn the_budget_pays_for_the_request_the_recovery_and_the_background() {
     // The crash ends the request after 50 ms, and n1 is not intact from 50 ms to 2,300 ms.
     let allowed = 4 * (2 * 16 + (50 + 2_250) / 5 + 10 * 5 * 10);

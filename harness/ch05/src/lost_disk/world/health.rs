@@ -105,9 +105,15 @@ fn smallest_majorities(all: &[NodeId]) -> Vec<Vec<NodeId>> {
     (0..1 << all.len()).map(subset).filter(|group| group.len() == all.len() / 2 + 1).collect()
 }
 
-/// Whom a fault disrupts, and when. Crashes are left out, because only the facts say when they happened.
+/// Whom a fault disrupts, and when. Crashes without a fixed time are left out, because only the facts say when they
+/// happened.
 fn disruption(fault: &Fault, all: &[NodeId], heal_ms: u64) -> Option<Disruption> {
     let ends = match fault {
+        // If the node is already down, this crash leaves no fact, but it still postpones the restart.
+        &Fault::Crash { node, when: When::At(at_ms), back_after_ms, .. } if at_ms < heal_ms => {
+            let until_ms = back_after_ms.map_or(NEVER_MS, |down_ms| (at_ms + down_ms).min(heal_ms));
+            return Some(Disruption { ends: [vec![node], all.to_vec()], period_ms: at_ms..until_ms });
+        }
         Fault::Crash { .. } | Fault::Duplicate { .. } | Fault::Duplicating { .. } => return None,
         Fault::Offset { .. } | Fault::Jump { .. } | Fault::Freeze { .. } | Fault::Drift { .. } => return None,
         Fault::Partition { side, .. } => [side.clone(), all.iter().copied().filter(|it| !side.contains(it)).collect()],
@@ -125,7 +131,7 @@ fn disruption(fault: &Fault, all: &[NodeId], heal_ms: u64) -> Option<Disruption>
     Some(Disruption { ends, period_ms: active_ms.start..active_ms.end + delay_ms })
 }
 
-/// When a node is up again after its crash. If several faults may have caused the crash, the longest counts.
+/// When the outage that a crash begins is due to end. If several faults may have caused it, the longest counts.
 fn restart_ms(history: &History<Recovering>, crashed: NodeId, crash_ms: u64) -> u64 {
     let restarts_ms = history.faults.iter().filter_map(|fault| match *fault {
         // A triggered crash happens within the millisecond that it names, and `crash_ms` is rounded up.

@@ -8,6 +8,8 @@
 mod balances;
 mod causes;
 mod monitor;
+#[cfg(test)]
+mod tests;
 pub mod titles;
 
 use std::collections::BTreeSet;
@@ -16,7 +18,7 @@ use explore::{Evidence, Verdict, Violation};
 use harness::processes::{self, Fact, TimedFact, no_verdict};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
-use sim::{Fault, Lane};
+use sim::{Fault, Lane, When};
 
 use super::contract::{ANSWER_MS, Answer, Outcome, Posting, Transfer};
 use super::contract::{SETTLE_MS, SETTLED_BYTES, SETTLED_BYTES_AN_ACCOUNT, SETTLED_RECORDS};
@@ -89,6 +91,12 @@ pub fn everything(history: &History, evidence: &mut Evidence) -> Verdict {
 fn may_disturb(history: &History, fault: &Fault, from_ms: u64, until_ms: u64) -> bool {
     let overlaps = |begin_ms: u64, end_ms: u64| begin_ms <= until_ms && from_ms <= end_ms.saturating_add(IN_FLIGHT_MS);
     match fault {
+        // If the node is already down, this crash leaves no fact, but it still postpones the restart.
+        Fault::Crash { when: When::At(at_ms), back_after_ms: Some(down_ms), .. }
+            if overlaps(*at_ms, at_ms + down_ms) =>
+        {
+            true
+        }
         Fault::Crash { node, back_after_ms: Some(down_ms), .. } => {
             let mut crashes = history.facts.iter().filter(|it| it.node == *node && matches!(it.fact, Fact::Crashed));
             crashes.any(|crash| overlaps(crash.at_ms(), crash.at_ms() + down_ms))

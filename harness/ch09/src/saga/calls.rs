@@ -26,7 +26,8 @@ pub struct Outage {
     pub guard: NodeId,
     /// The kind of call that fails.
     pub action: Action,
-    /// When the outage begins. The service reads the wall clock, so that clock must be correct in this run.
+    /// When the outage begins. The service reads its guard's wall clock, so the outage is left out of a run in which
+    /// that clock is wrong.
     pub from_ms: u64,
     /// The first moment after the outage.
     pub until_ms: u64,

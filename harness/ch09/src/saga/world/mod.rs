@@ -15,7 +15,7 @@ use harness::short_run::Stages;
 use harness::{Either, NodeId};
 use serde::Serialize;
 use sim::picture::{Cell, Part};
-use sim::{Protocol, Tone};
+use sim::{Fault, Protocol, Tone};
 
 use super::calls::{Action, Outage};
 use super::contract::{Answer, FAULTS_END_MS, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
@@ -101,10 +101,14 @@ impl Workload for Agency {
 
     /// The schedule as it is run. Outages are entries, so that they can be removed when a failing schedule is
     /// minimised. This copies the remaining ones into the setup, where the rules read them.
+    ///
+    /// A wrong wall clock would move its guard's outages, even past the end of all faults, so those are left out.
     fn played(schedule: &Schedule<Agency>) -> Cow<'_, Schedule<Agency>> {
         let mut played = schedule.clone();
-        let outage =
-            |entry: &Entry<_>| if let Entry::Ask { ask: Ask::Outage(it), .. } = entry { Some(*it) } else { None };
+        let outage = |entry: &Entry<_>| match entry {
+            Entry::Ask { ask: Ask::Outage(outage), .. } if !has_wrong_clock(schedule, outage.guard) => Some(*outage),
+            _ => None,
+        };
         played.setup.extra = schedule.entries.iter().filter_map(outage).collect();
         Cow::Owned(played)
     }
@@ -125,6 +129,17 @@ impl Workload for Agency {
     fn role(_: &Schedule<Agency>, node: NodeId) -> &'static str {
         if node == coordinator() { "coord." } else { "" }
     }
+}
+
+/// Whether the wall clock of this node is wrong at any time.
+fn has_wrong_clock(schedule: &Schedule<Agency>, guard: NodeId) -> bool {
+    use Fault::{Drift, Freeze, Jump, Offset};
+    schedule.entries.iter().any(|entry| match entry {
+        Entry::Fault(Offset { node, .. } | Jump { node, .. } | Freeze { node, .. } | Drift { node, .. }) => {
+            *node == guard
+        }
+        _ => false,
+    })
 }
 
 /// The coordinator and three guards, whose services never fail.
@@ -184,5 +199,26 @@ impl fmt::Display for Leg {
 impl fmt::Display for Answer {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "answer to trip {}: {:?}", self.trip, self.outcome)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use harness::simulation::{Timeline, n};
+
+    use super::*;
+
+    #[test]
+    fn a_clock_that_jumps_back_does_not_make_a_service_fail_after_its_outage() {
+        let [at_n2, at_n3] =
+            [n(2), n(3)].map(|guard| Outage { guard, action: Action::Cancel, from_ms: 1_660, until_ms: 7_578 });
+        let mut timeline = Timeline::<Agency>::new(3, vec![at_n2, at_n3]);
+        for outage in [at_n2, at_n3] {
+            timeline.at_ms(outage.from_ms).ask(outage.guard, Ask::Outage(outage));
+        }
+        timeline.at_ms(1_683).jump_clock(n(2), -1_684);
+        let schedule = timeline.end_at_ms(9_000);
+        assert_eq!(Agency::configs(&schedule), configs(3, &[at_n3]));
+        assert_eq!(Agency::played(&schedule).setup.extra, [at_n3]);
     }
 }

@@ -5,7 +5,7 @@
 //! Up to stage 1: the coordinator collects the votes, and tells the branches its decision. Both still rely on every
 //! message arriving exactly once.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 
 use ch09::two_phase_commit::{Answer, Branch, CommitCoordinator, CommitParticipant, Outcome, Posting, Transfer};
@@ -47,8 +47,8 @@ pub enum Alarm {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Coordinator {
     transfers: u64,
-    /// The transfers that are being voted on, each with the branches whose votes are missing.
-    ballots: BTreeMap<Id, (Transfer, BTreeSet<NodeId>)>,
+    /// The transfers that are being voted on, each with its votes so far.
+    ballots: BTreeMap<Id, (Transfer, BTreeMap<NodeId, bool>)>,
 }
 
 impl CommitCoordinator for Coordinator {}
@@ -68,11 +68,12 @@ impl Process for Coordinator {
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         match message {
             Message::Vote { id, yes } => {
-                let Some((_, missing)) = self.ballots.get_mut(&id) else { return };
-                missing.remove(&from);
-                // The first no aborts the transfer, and the last yes commits it.
-                if !yes || missing.is_empty() {
-                    self.decide(id, yes, context);
+                let Some((transfer, votes)) = self.ballots.get_mut(&id) else { return };
+                votes.insert(from, yes);
+                // An abort that was sent at the first no could overtake a Prepare, and leave that branch in doubt.
+                if votes.len() == transfer.postings.len() {
+                    let commit = votes.values().all(|yes| *yes);
+                    self.decide(id, commit, context);
                 }
             }
             Message::Prepare { .. } | Message::Decided { .. } => {}
@@ -90,8 +91,7 @@ impl Process for Coordinator {
         for &posting in &transfer.postings {
             context.send(posting.branch, Message::Prepare { id, posting });
         }
-        let missing = transfer.postings.iter().map(|posting| posting.branch).collect();
-        self.ballots.insert(id, (transfer, missing));
+        self.ballots.insert(id, (transfer, BTreeMap::new()));
     }
 }
 

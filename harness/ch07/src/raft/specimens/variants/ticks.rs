@@ -158,7 +158,8 @@ impl Process for Node {
         self.write(Record::Entry(self.log.len() as Index, entry), context);
         context.disk().sync();
         for peer in context.peers() {
-            if self.peers[peer.index()].sure && self.peers[peer.index()].next as usize == self.log.len() {
+            // A message for each command of a burst, and the refusals of those that overtake, would exceed the limit.
+            if self.peers[peer.index()].sure && self.peers[peer.index()].matched as usize + 1 == self.log.len() {
                 self.feed(peer, context);
             }
         }

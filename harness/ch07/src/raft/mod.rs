@@ -138,7 +138,9 @@ fn leaders(Searches { votes, .. }: &Searches) -> Table<Consensus> {
 
         promise(names::STEPS_DOWN, steps_down, &[DEPOSED])
             .random("leader_returns", runs(2), elections::leader_returns)
-            .random("leader_returns_on_any_network", runs(4), mixed::leader_returns_on_any_network),
+            .random("leader_returns_on_any_network", runs(4), mixed::leader_returns_on_any_network)
+            .testing(names::NEW_LEADER)
+                .extreme("only_former_leaders_remain", 20, |draw, _| early::only_former_leaders_remain(draw)),
     ]
 }
 
@@ -280,7 +282,8 @@ fn recovery(Searches { directed, .. }: &Searches) -> Table<Consensus> {
             .scripted("long_absence", runs(1), catch_up::long_absence)
             .scripted("many_reigns", runs(1), catch_up::many_terms)
             .random("busy_return", runs(2), catch_up::busy_return)
-            .random("minority_lost", runs(6), catch_up::minority_lost),
+            .random("minority_lost", runs(6), catch_up::minority_lost)
+            .extreme("narrow_repair", 6, |draw, _| catch_up::narrow_repair(draw)),
 
         promise("what_has_arrived_is_not_sent_again", applies_over_narrow_links, &[APPLIED])
             .scripted("narrow_links", runs(2), catch_up::narrow_succession),

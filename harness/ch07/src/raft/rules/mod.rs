@@ -168,7 +168,9 @@ pub fn meets_every_deadline(history: &History<Consensus>, evidence: &mut Evidenc
     };
     // The first lost node has to catch up and step down, unless it has been elected again.
     if is_back && !leaderships.iter().any(leads_again) {
-        catches_up_in_time(history, evidence)?;
+        let is_narrow = history.faults.iter().any(|fault| matches!(fault, Fault::Narrow { .. }));
+        catches_up_in_time(history, evidence)
+            .map_err(|it| if is_narrow { cite(history, it, "Low bandwidth") } else { it })?;
         steps_down(history, evidence)?;
     }
     let last_loss_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);

@@ -11,9 +11,9 @@ use sim::{NodeId, Pick};
 use super::mixed::vary_clocks_and_network;
 use super::schedules::replication::{Network, long_conflict, narrow_links};
 use super::schedules::{
-    ELECTION_MS, MEND_MS, PERMANENT_MS, between, case_per_pair, clients_at, cluster_of, fault_at, three_or_five,
+    ELECTION_MS, MEND_MS, PERMANENT_MS, between, case_per_pair, clients_at, cluster_of, fault_at, n, three_or_five,
 };
-use crate::raft::contract::MAX_MISSED;
+use crate::raft::contract::{APPLY_MS, MAX_MISSED, NARROW_BYTES_PER_S};
 use crate::raft::world::Consensus;
 
 /// A [`long_conflict`] in which every message is as slow as it may be. The commands are spaced out, because the
@@ -163,6 +163,28 @@ pub fn narrow_succession(draw: &mut Draw) -> Schedule<Consensus> {
     let mut schedule = narrow_links(draw);
     schedule.entries.extend(loses_leader.then(|| at(1_150).crash_for(Who::Leader, PERMANENT_MS)));
     schedule
+}
+
+/// A follower is cut off and misses commands. When it comes back, all links have low bandwidth. Unless the nodes use
+/// PreVote, its return causes an election, so the leader has to find where their logs agree.
+///
+/// It looks for a repair that sends the same entries many times.
+pub fn narrow_repair(draw: &mut Draw) -> Schedule<Consensus> {
+    const LOST_MS: u64 = 600;
+    // The limits of the contract for low-bandwidth links.
+    const MISSED_COMMANDS: u64 = 40;
+    const COMMAND_INTERVAL_MS: u64 = 150;
+    let back_ms = between(draw, 1_500, 1_600);
+    let narrow = |number| at(back_ms).limit_bandwidth_for(n(number), NARROW_BYTES_PER_S, PERMANENT_MS - back_ms);
+    let mut entries = vec![
+        at(LOST_MS).isolate_for(Who::Follower, back_ms - LOST_MS),
+        clients_at(LOST_MS + 100).submit(MISSED_COMMANDS),
+        // The time for the repair counts from the first command that the last leader gets.
+        clients_at(back_ms).every_ms(COMMAND_INTERVAL_MS).submit(4),
+    ];
+    entries.extend((1..=3).map(narrow));
+    // In a longer run, a command that comes after the repair would be held to `APPLY_MS`, which is for normal links.
+    cluster_of(3).run_until(back_ms + MEND_MS + APPLY_MS - 1, entries)
 }
 
 /// A leader's log diverges late in a long term, and a restart makes it forget what is committed. So its repair may take

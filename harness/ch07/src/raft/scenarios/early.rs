@@ -50,6 +50,30 @@ pub fn lost_elections(draw: &mut Draw) -> Schedule<Consensus> {
     cluster_of(3).run_until(until_ms + ELECTION_MS + 700, entries)
 }
 
+/// Two leaders in a row are cut off. The third node tells one of them of a later term, and then crashes permanently. So
+/// only former leaders are left, and there may be no heartbeat or vote request that would start their election timers.
+///
+/// It looks for a leader that steps down and never starts an election again.
+pub fn only_former_leaders_remain(draw: &mut Draw) -> Schedule<Consensus> {
+    // Each election gets all the time that it may take, so that no fault has to wait for a leader.
+    const FIRST_LOST_MS: u64 = ELECTION_MS + 100;
+    const SECOND_LOST_MS: u64 = 2 * FIRST_LOST_MS;
+    let third = shuffled(draw, 3)[0];
+    // By then the third node has entered a later term, in the longer case even with a long timeout.
+    let second_back_ms = SECOND_LOST_MS + draw.case(&[500, 500, 500, 1_500]);
+    // That is time for a heartbeat and its reply, but seldom for another election.
+    let crash_ms = second_back_ms + between(draw, 50, 80);
+    let first_back_ms = crash_ms + 50;
+    let entries = vec![
+        // This keeps it from being the first leader.
+        at(0).block_outgoing_for(third, FIRST_LOST_MS),
+        at(FIRST_LOST_MS).isolate_for(Who::Leader, first_back_ms - FIRST_LOST_MS),
+        at(SECOND_LOST_MS).isolate_for(Who::Leader, second_back_ms - SECOND_LOST_MS),
+        at(crash_ms).crash(third),
+    ];
+    cluster_of(3).run_until(first_back_ms + ELECTION_MS + 100, entries)
+}
+
 /// Commands come only when even the slowest nodes have a leader.
 ///
 /// It looks for a leader that does not replicate or commit a command.

@@ -62,6 +62,10 @@ struct Known {
 const TICK_MS: u64 = 150;
 const FIRST_PATIENCE_MS: u64 = 1_600;
 const MAX_PATIENCE_MS: u64 = 6_000;
+/// With more nodes than this, gossip can be too slow for a timeout, but no node is ever paused or restarted.
+const MAX_SMALL_CLUSTER: usize = 7;
+/// Nodes boot at most 500 ms apart, so a crashed node lags by more than this after 500 + 19 * 150 = 3,350 ms.
+const MAX_LAG_TICKS: u32 = 18;
 
 /// The monotonic clock. The wall clock may jump, and this one does not.
 fn now_ms(context: &Context<'_, Node>) -> u64 {
@@ -92,6 +96,13 @@ impl Node {
     fn suspect_the_silent(&mut self, now_ms: u64) {
         for known in &mut self.known {
             known.suspected |= now_ms.saturating_sub(known.heard_ms) > known.patience_ms;
+        }
+    }
+
+    /// All nodes count at the same rate, so a count tells when its node was alive, however late it has arrived.
+    fn suspect_the_lagging(&mut self, own_count: u32) {
+        for known in &mut self.known {
+            known.suspected = own_count > known.sign.count + MAX_LAG_TICKS;
         }
     }
 }
@@ -160,8 +171,12 @@ impl Process for Node {
         let own = &mut self.known[context.me().index()];
         let sign = Sign { count: own.sign.count + 1, ..own.sign };
         own.hear(sign, now_ms);
-        self.forgive_own_pause(now_ms);
-        self.suspect_the_silent(now_ms);
+        if context.node_count() > MAX_SMALL_CLUSTER {
+            self.suspect_the_lagging(sign.count);
+        } else {
+            self.forgive_own_pause(now_ms);
+            self.suspect_the_silent(now_ms);
+        }
         self.tell(context);
         context.set_timer(Timer::Tick, TICK_MS);
         // learner: end

@@ -161,6 +161,7 @@ fn table() -> Table<Detection> {
                 .random("together_among_many", runs(1), crashes::together_among_many)
                 .random("at_boot_among_many", runs(1), crashes::at_boot_among_many)
                 .random("special_pair", runs(5), crashes::special_pair)
+                .random("staggered_boots", runs(10), crashes::staggered_boots)
             .testing(SLOW_IS_NOT_DEAD)
                 .scripted("quiet_30", runs(1), slow::quiet_30)
                 .random("quiet_many", runs(1), slow::quiet_many),

@@ -1,19 +1,23 @@
 //! Scenarios of the failure detector in which one or two nodes crash permanently, and nothing else goes wrong.
 //!
-//! Each is a [`Recipe`]: a range of cluster sizes, and the parts of the run in order. `MainNode` is one random node,
+//! Most are a [`Recipe`]: a range of cluster sizes, and the parts of the run in order. `MainNode` is one random node,
 //! and `NextNode` is a different node each time.
 
 use std::ops::RangeInclusive;
 
+use harness::NodeId;
 use harness::exercise::Draw;
+use harness::simulation::ClusterBuilder;
 use rand::RngExt;
+use sim::Pick;
 
-use super::super::contract::SETTLE_MS;
-use super::super::world::{MAX_NODES, MAX_SMALL_CLUSTER};
+use super::super::contract::{DETECT_MS, SETTLE_MS, START_MS};
+use super::super::world::{Detection, Extra, MAX_NODES, MAX_SMALL_CLUSTER};
 use super::parts::{ANY_LENGTH, NEAR_FIRST_TIMEOUT, PAST_FIRST_TIMEOUT, TIME_TO_DETECT};
 use super::recipe::Lengths::*;
 use super::recipe::Pace::*;
 use super::recipe::Target::*;
+use super::recipe::{ALL_BOOTED_MS, WARM_UP_MS};
 use super::recipe::{Lengths, Part, Recipe, Schedule, crash_episode, crash_then_wait, no_fault_for};
 
 /// The last crash of a run, and the time to notice it.
@@ -115,6 +119,23 @@ pub fn special_pair(draw: &mut Draw) -> Schedule {
     // The wait only has to exceed `DETECT_MS`.
     let parts = [crash_episode(NodeAt(first)), crash_then_wait(NodeAt(second), ExactlyMs(4_000))];
     Recipe { nodes: count..=count, pace: OneAtATime, parts: &parts }.generate(draw)
+}
+
+/// The nodes of the largest cluster boot as far apart as they may. The last one crashes together with a neighbour, and
+/// the runs move that moment through the start-up phase. This finds gossip that is too slow in only a few of its
+/// rounds, and a node that takes the late last heartbeat of a crashed node for a sign that its timeout is too short.
+pub fn staggered_boots(draw: &mut Draw) -> Schedule {
+    const SLOT_MS: u64 = 400;
+    /// The rule looks at the suspicions from the deadline on, so the run has to last a little longer.
+    const AFTER_DEADLINE_MS: u64 = 500;
+    let slots_ms: Vec<u64> = (WARM_UP_MS..START_MS).step_by(SLOT_MS as usize).collect();
+    let crash_ms = draw.case(&slots_ms) + draw.random.random_range(0..SLOT_MS);
+    let neighbour = draw.random.pick(&[MAX_NODES - 2, 0]);
+    let settings = Extra { apart_ms: ALL_BOOTED_MS / MAX_NODES as u64, is_calm: false };
+    let mut cluster = ClusterBuilder::<Detection>::new(&mut draw.random, MAX_NODES, settings);
+    cluster.timeline.at_ms(crash_ms).crash(NodeId::new(MAX_NODES - 1));
+    cluster.timeline.at_ms(crash_ms).crash(NodeId::new(neighbour));
+    cluster.end_on_any_network(crash_ms + DETECT_MS + AFTER_DEADLINE_MS)
 }
 
 /// One node crashes in a cluster of such a size, and the run goes on for this long.

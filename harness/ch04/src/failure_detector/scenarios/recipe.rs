@@ -182,7 +182,7 @@ fn max_run_ms(nodes: usize, episodes: &[Episode]) -> u64 {
 }
 
 // Limits that the contract states.
-const ALL_BOOTED_MS: u64 = 500;
+pub const ALL_BOOTED_MS: u64 = 500;
 const MAX_LATENCY_MS: u64 = 10;
 const MIN_STUTTER_PAUSE_MS: u64 = 4_000;
 const STUTTER_RUNNING_MS: u64 = 500;

@@ -44,6 +44,10 @@ const TICK_MS: u64 = 150;
 const FIRST_TIMEOUT_MS: u64 = 1_600;
 /// Without a limit, many mistakes would let a crash go unnoticed for a very long time.
 const MAX_TIMEOUT_MS: u64 = 6_000;
+/// With more nodes than this, gossip can be too slow for a timeout, but no node is ever paused or restarted.
+const MAX_SMALL_CLUSTER: usize = 7;
+/// Nodes boot at most 500 ms apart, so a crashed node lags by more than this after 500 + 19 * 150 = 3,350 ms.
+const MAX_LAG_TICKS: u64 = 18;
 
 impl Node {
     /// Records that a peer is alive.
@@ -52,6 +56,20 @@ impl Node {
         if self.suspected.remove(&peer) {
             // The suspicion was a mistake, so the timeout was too short for this peer.
             self.timeout_ms.insert(peer, MAX_TIMEOUT_MS.min(2 * self.timeout_ms[&peer]));
+        }
+    }
+
+    /// Suspects each peer that has been silent for longer than its timeout.
+    fn check_timeouts(&mut self, now_ms: u64) {
+        // A late timer means that this node was paused. That time does not count as silence of the others.
+        let late_ms = now_ms.saturating_sub(self.due_ms);
+        self.due_ms = now_ms + TICK_MS;
+        for (peer, heard_ms) in &mut self.heard_ms {
+            // A message may have been handled since the pause, so don't move its time beyond now.
+            *heard_ms = now_ms.min(*heard_ms + late_ms);
+            if now_ms - *heard_ms > self.timeout_ms[peer] {
+                self.suspected.insert(*peer);
+            }
         }
     }
 
@@ -94,18 +112,15 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         let Timer::Tick = timer;
-        let now_ms = context.elapsed_ms();
-        // A late timer means that this node was paused. That time does not count as silence of the others.
-        let late_ms = now_ms.saturating_sub(self.due_ms);
-        self.due_ms = now_ms + TICK_MS;
-        for (peer, heard_ms) in &mut self.heard_ms {
-            // A message may have been handled since the pause, so don't move its time beyond now.
-            *heard_ms = now_ms.min(*heard_ms + late_ms);
-            if now_ms - *heard_ms > self.timeout_ms[peer] {
-                self.suspected.insert(*peer);
-            }
+        let me = context.me().index();
+        self.counts[me] += 1;
+        if context.node_count() > MAX_SMALL_CLUSTER {
+            // All nodes count at the same rate, so a count tells when its node was alive, however late it has arrived.
+            let is_lagging = |peer: &NodeId| self.counts[me] > self.counts[peer.index()] + MAX_LAG_TICKS;
+            self.suspected = context.peers().filter(is_lagging).collect();
+        } else {
+            self.check_timeouts(context.elapsed_ms());
         }
-        self.counts[context.me().index()] += 1;
         self.tell(context);
         context.set_timer(Timer::Tick, TICK_MS);
     }

@@ -2,8 +2,8 @@
 //! cluster the timeout comes from statistics alone: a running estimate of the mean gap between news, plus four times the
 //! deviation (Jacobson 1988). It is kept between two bounds, and the upper bound is low until a node was suspected by
 //! mistake. Nothing is on the disk: a random number identifies a boot. After hearing of a new boot, a node believes in an
-//! older one only if it hears from that boot directly. There is one timer for each node, so the clock is only read for
-//! the statistics.
+//! older one only if it hears from that boot directly. There is one timer for each node, so a small cluster reads the
+//! clock only for the statistics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -17,8 +17,9 @@ const GOSSIP_MS: u64 = 260;
 const LEAST_MS: u64 = 1_900;
 const MOST_MS: u64 = 6_500;
 const MOST_AT_FIRST_MS: u64 = 2_000;
-/// In a large cluster the last news of a node may arrive late, and no node is slow. So the timeout is short and fixed.
-const AMONG_MANY_MS: u64 = 1_600;
+/// In a large cluster the last news of a node may arrive late, but all boot within 500 ms and none is slow. So the
+/// timeout is fixed, and runs from the uptime that the news reports.
+const AMONG_MANY_MS: u64 = 2_800;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
@@ -57,10 +58,7 @@ impl Known {
         self.heard_ms = now_ms;
     }
 
-    fn patience_ms(&self, nodes: usize) -> u64 {
-        if nodes > 7 {
-            return AMONG_MANY_MS;
-        }
+    fn patience_ms(&self) -> u64 {
         let most_ms = if self.mistaken { MOST_MS } else { MOST_AT_FIRST_MS };
         (self.mean_ms + 4 * self.deviation_ms).clamp(LEAST_MS, most_ms)
     }
@@ -109,7 +107,11 @@ impl Process for Node {
             }
             known.life = Some((boot, lived_ms));
             known.dead = false;
-            let patience_ms = known.patience_ms(context.node_count());
+            let patience_ms = if context.node_count() > 7 {
+                (lived_ms + AMONG_MANY_MS).saturating_sub(now_ms)
+            } else {
+                known.patience_ms()
+            };
             context.set_timer(Timer::Silent(node), patience_ms);
         }
     }

@@ -1,6 +1,7 @@
 //! No counters, no boots and nothing on the disk: nodes tell each other how long ago each node was alive, and the
 //! receiver counts back on its own clock. News that is delayed looks a little younger than it is. So a suspected node
-//! must be reported as clearly alive before the suspicion counts as a mistake.
+//! must be reported as clearly alive before the suspicion counts as a mistake. In a large cluster the receiver adds
+//! the longest latency to each age instead, and the timeout is long and fixed.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -31,6 +32,9 @@ struct Known {
 const TICK_MS: u64 = 150;
 const LEAST_MS: u64 = 1_600;
 const MOST_MS: u64 = 6_000;
+const AMONG_MANY_MS: u64 = 2_700;
+const MAX_LATENCY_MS: u64 = 10;
+const MAX_SMALL_CLUSTER: usize = 7;
 
 impl Process for Node {
     type Message = Ages;
@@ -48,9 +52,10 @@ impl Process for Node {
 
     fn on_message(&mut self, _: NodeId, Ages(ages): Ages, context: &mut Context<'_, Self>) {
         let now_ms = context.elapsed_ms();
+        let latency_ms = if context.node_count() > MAX_SMALL_CLUSTER { MAX_LATENCY_MS } else { 0 };
         for peer in context.peers() {
             let known = &mut self.known[peer.index()];
-            known.alive_ms = known.alive_ms.max(now_ms.saturating_sub(ages[peer.index()]));
+            known.alive_ms = known.alive_ms.max(now_ms.saturating_sub(ages[peer.index()] + latency_ms));
             if known.suspected && now_ms - known.alive_ms < known.patience_ms / 2 {
                 known.suspected = false;
                 known.patience_ms = MOST_MS.min(2 * known.patience_ms);
@@ -66,7 +71,11 @@ impl Process for Node {
             if late_ms > TICK_MS {
                 known.alive_ms = now_ms.min(known.alive_ms + late_ms);
             }
-            known.suspected |= now_ms - known.alive_ms > known.patience_ms;
+            if context.node_count() > MAX_SMALL_CLUSTER {
+                known.suspected = now_ms - known.alive_ms > AMONG_MANY_MS;
+            } else {
+                known.suspected |= now_ms - known.alive_ms > known.patience_ms;
+            }
         }
         (self.ticked_ms, self.ticks) = (now_ms, self.ticks + 1);
         self.known[me] = Known { alive_ms: now_ms, patience_ms: LEAST_MS, suspected: false };

@@ -1,5 +1,5 @@
 //! Correct: a timeout of 2,000 ms that doubles. It lands exactly on the shortest pause of a node that stutters, so its
-//! last mistake may come late.
+//! last mistake may come late. A large cluster compares counts instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -20,6 +20,7 @@ pub enum Timer {
 
 const PERIOD: u64 = 140;
 const TIMEOUT: u64 = 2000;
+const MAX_LAG_TICKS: u64 = 20;
 
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
@@ -80,8 +81,11 @@ impl Process for Node {
         let n = context.node_count();
         self.k = self.k % (n - 1) + 1;
         context.send(NodeId::new((context.me().index() + self.k) % n), Message { counts: self.counts.clone() });
+        let count = |node| self.counts.get(&node).map_or(0, |&(_, count)| count);
         for (&p, &at) in &self.heard {
-            if now - at > self.timeout[&p] {
+            let is_late =
+                if n > 7 { count(context.me()) > count(p) + MAX_LAG_TICKS } else { now - at > self.timeout[&p] };
+            if is_late {
                 self.suspects.insert(p);
             }
         }

@@ -59,9 +59,10 @@ pub struct Node {
 
 impl Node {
     fn send(&mut self, to: NodeId, kind: Kind, context: &mut Context<'_, Self>) {
-        // A node that is thought dead should hear of that first.
+        // A node that is thought dead should hear of that first. Deaths come next, or the news of 30 boots would crowd
+        // them out.
         let mut chosen: Vec<NodeId> = self.news.keys().copied().collect();
-        chosen.sort_by_key(|node| (*node != to, std::cmp::Reverse(self.news[node]), *node));
+        chosen.sort_by_key(|node| (*node != to, !self.opinions[node].dead, std::cmp::Reverse(self.news[node]), *node));
         let mut news = Vec::new();
         let me = context.me();
         news.push((me, self.opinions[&me]));
@@ -165,8 +166,11 @@ impl Process for Node {
                 let round = self.round;
                 self.open.insert(round, target);
                 let patience_ms = self.patience_ms.get(&target).copied().unwrap_or(600);
-                context.set_timer(Timer::AskOthers(target, round), patience_ms / 2);
-                context.set_timer(Timer::GiveUp(target, round), patience_ms + 700);
+                // In a large cluster no node is slow, and the news of a crash needs most of the deadline to spread.
+                let (ask_ms, give_up_ms) =
+                    if context.node_count() > 7 { (200, 300) } else { (patience_ms / 2, patience_ms + 700) };
+                context.set_timer(Timer::AskOthers(target, round), ask_ms);
+                context.set_timer(Timer::GiveUp(target, round), give_up_ms);
                 self.send(target, Kind::Ping(round), context);
                 context.set_timer(Timer::Probe, PERIOD_MS);
             }

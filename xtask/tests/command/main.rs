@@ -10,6 +10,7 @@ mod checkout;
 mod cli;
 #[cfg(unix)]
 mod ctrl_c;
+mod deep_findings;
 #[cfg(unix)]
 mod editor;
 mod help;

@@ -19,7 +19,7 @@ use store::{Operation, Request, RequestId};
 
 pub use self::monitors::{Alike, Once, SnapshotsKept};
 use super::contract::{Answer, Outcome, READ_MS, SPARE_ENTRIES, WRITE_MS};
-use super::world::{KEYS, Serving};
+use super::world::{KEYS, Serving, View};
 use super::{ANSWERED, ANY_FAULTS, FREE_READS, FRESH_READS, READS, REDIRECTS, SOON};
 
 pub const READ: &str = "a read returns what was written";
@@ -133,6 +133,18 @@ fn count_evidence(facts: &[TimedFact<Serving>], evidence: &mut Evidence) {
     }
 }
 
+/// Whether the replica learns of another leader, or of its own leadership, in the very microsecond of this request. The
+/// history then doesn't say which of the two it has handled first.
+fn meets_a_change_of_leader(history: &History, request: usize) -> bool {
+    let arrival = &history.facts[request];
+    let standing = |view: &View| (view.leader, view.leads_since);
+    let before = history.view(arrival.node, request).map(standing);
+    let mut at_once = history.facts[request..].iter().take_while(|observed| observed.at_us == arrival.at_us);
+    at_once.any(|observed| {
+        observed.node == arrival.node && matches!(&observed.fact, Fact::Shows(view) if Some(standing(view)) != before)
+    })
+}
+
 /// A leader accepts requests. Any other replica says immediately that it does not lead.
 pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(&history.facts, evidence);
@@ -154,7 +166,7 @@ pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Ver
             Outcome::NotLeader(named) => leads || named == leader,
             _ => false,
         });
-        if leads == refuses {
+        if leads == refuses && !meets_a_change_of_leader(history, index) {
             let node = arrival.node;
             let (role, expected) = if leads {
                 ("the leader", "the result, once it is available: clients have no other replica to ask".to_owned())
@@ -195,7 +207,7 @@ pub fn answers_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(&history.facts, evidence);
     for (index, arrival, request) in history.requests() {
         let leads = history.view(arrival.node, index).is_some_and(|view| view.leads_since.is_some());
-        if !leads || is_late(history, index, request.id) {
+        if !leads || is_late(history, index, request.id) || meets_a_change_of_leader(history, index) {
             continue;
         }
         let max_ms = if matches!(request.operation, Operation::Get { .. }) { READ_MS } else { WRITE_MS };

@@ -30,12 +30,38 @@ pub const COMMITS: [&str; 7] = [
     "ac5188de809f08dd1311bc0ca2d994e7b63c60dd",
 ];
 
-/// Released variants that break a sentence of the contract that they were released with, by exercise and name. A check may
-/// refuse them, and today's variant of that name is corrected.
-const WRONG: [(&str, &str); 1] = [
+/// Released programs that break a sentence of the contract that they were released with. A check may refuse them, and
+/// today's programs of those names are corrected.
+const WRONG: [Wrong; 3] = [
     // After a late reply its interval is narrow for a moment and then widens too fast, so a commit can wait too long.
-    ("clock_sync", "offset_and_error"),
+    Wrong { exercise: "clock_sync", programs: &["offset_and_error"], last_release: "b262d063" },
+    // Among 30 nodes, gossip can take so long that a crashed node is not suspected within 3,500 ms.
+    Wrong {
+        exercise: "failure_detector",
+        programs: &[SOLUTION, "ages", "beating", "doubles_to_the_pause", "probing"],
+        last_release: "ac5188de",
+    },
+    // A burst of commands makes it exceed the limit on messages (fine print 7).
+    Wrong { exercise: "raft", programs: &["ticks"], last_release: "ac5188de" },
 ];
+
+/// The name of a solution among the programs of its exercise.
+const SOLUTION: &str = "solution";
+
+struct Wrong {
+    exercise: &'static str,
+    programs: &'static [&'static str],
+    /// The [`name`] of the last release in which they are wrong. Those of later releases have to pass.
+    last_release: &'static str,
+}
+
+/// Whether this program of a release is listed as [wrong](WRONG).
+fn is_wrong(release: &str, exercise: &str, program: &str) -> bool {
+    let age = |release: &str| COMMITS.iter().position(|commit| name(commit) == release).expect("it is a release");
+    WRONG
+        .iter()
+        .any(|it| it.exercise == exercise && it.programs.contains(&program) && age(release) <= age(it.last_release))
+}
 
 /// What a release is called: the beginning of its commit's id.
 pub fn name(commit: &str) -> &str {
@@ -74,7 +100,8 @@ pub(super) fn collect(
             let correct = specimens.iter().filter(|it| matches!(it.kind, Kind::Solution | Kind::Variant(_)));
             let of_older_releases = found.iter().filter(|it| it.guest.exercise == exercise.id);
             let known = correct.chain(of_older_releases).map(Specimen::text).collect::<Result<_, _>>()?;
-            for (title, text) in missing(&files, &exercise.id, &known).map_err(unread)? {
+            let programs = missing(&files, &exercise.id, &known).map_err(unread)?;
+            for (title, text) in programs.into_iter().filter(|(title, _)| !is_wrong(release, &exercise.id, title)) {
                 let name = format!("{}__released_{release}_{title}", exercise.id);
                 let file = context.scratch().join("specimens").join(&exercise.id).join(format!("{name}.rs"));
                 files::write_if_changed(&file, &text).map_err(|error| files::cannot_write(&file, &error))?;
@@ -96,9 +123,9 @@ fn missing(files: &Version, id: &str, known: &BTreeSet<String>) -> Result<Vec<(S
     let read = |path: &str| files.get(path).map(version::File::text).ok_or_else(|| format!("it has no {path}"));
     let solution = read(&places.work.replacen("exercises/", "solutions/", 1))?;
     let folder = places.stub.replace("stub.rs", "specimens/");
-    let mut programs = vec![("solution".to_owned(), solution.clone())];
+    let mut programs = vec![(SOLUTION.to_owned(), solution.clone())];
     for file in files.keys().filter_map(|path| path.strip_prefix(&folder)?.strip_prefix("variants/")) {
-        if let Some((name, "rs" | "toml")) = file.rsplit_once('.').filter(|(name, _)| !WRONG.contains(&(id, name))) {
+        if let Some((name, "rs" | "toml")) = file.rsplit_once('.') {
             let text = variant_in(|file| read(&format!("{folder}{file}")), name, &solution)?;
             programs.push((name.to_owned(), text));
         }
@@ -135,6 +162,13 @@ mod tests {
         assert_eq!(missing_beside("first", &["c + 1", "c + 9", "b + 1"]), ["solution: a + 1", "slow: a + 9"]);
         assert_eq!(missing_beside("first", &["// One more.\na + 1", "a + 9", "b\n    + 1 /* too */"]), [""; 0]);
         assert_eq!(missing_beside("newer", &[]), [""; 0]);
+    }
+
+    #[test]
+    fn a_wrong_program_is_excused_only_until_the_release_that_has_corrected_it() {
+        let releases = ["6fc8994c", "b262d063", "db5df60b"];
+        assert_eq!(releases.map(|release| is_wrong(release, "clock_sync", "offset_and_error")), [true, true, false]);
+        assert!(is_wrong("ac5188de", "failure_detector", SOLUTION) && !is_wrong("ac5188de", "raft", SOLUTION));
     }
 
     #[test]

@@ -29,7 +29,7 @@ use rules::titles::*;
 use rules::{calls, discovery, health, load};
 use scenarios::failures::{self, FirstInstance, Loss, OlderAttempt, failing_crowd, interrupted, last_one, restless};
 use scenarios::leaving::{self, Departure, Others, departures, drains};
-use scenarios::registry::{self, OldNews, old_departures};
+use scenarios::registry::{self, OldNews, old_departures, then_a_sample};
 use scenarios::shares::{self, Arrival, GivenUp, arrival, given_up};
 use scenarios::{attempts, far_apart, mixed, probes};
 use world::{Fleet, proxy};
@@ -141,13 +141,15 @@ fn table() -> Vec<Check<Fleet>> {
             .random("old_departures", runs(5), |draw| old_departures(draw, OldNews::Soon)),
 
         promise(STAYS_IN_USE, discovery::stays_in_use, &[discovery::STALE_AFTER_RETURN])
-            .random("old_returns", runs(4), registry::old_returns),
+            .random("old_returns", runs(0), registry::old_returns)
+            .random("sample_after_old_returns", runs(4), then_a_sample(registry::old_returns)),
 
         promise(LAST_KNOWN_SET, discovery::last_known, &[discovery::DURING_OUTAGE])
             .random("registry_down", runs(2), registry::registry_down),
 
         promise(FOLLOWS_AGAIN, discovery::followed_again, &[discovery::BACK])
-            .random("registry_down", runs(2), registry::registry_down),
+            .random("registry_down", runs(0), registry::registry_down)
+            .random("sample_after_an_outage", runs(2), then_a_sample(registry::registry_down)),
 
         promise(NOT_HAMMERED, discovery::not_hammered, &[discovery::ASKED])
             .random("registry_down", runs(1), far_apart(registry::registry_down)),
@@ -238,7 +240,8 @@ fn table() -> Vec<Check<Fleet>> {
             .testing(LAST_KNOWN_SET)
                 .random("registry_long_down", runs(1), registry::registry_long_down)
             .testing(FOLLOWS_AGAIN)
-                .random("registry_long_down", runs(1), registry::registry_long_down)
+                .random("registry_long_down", runs(0), registry::registry_long_down)
+                .random("sample_after_a_long_outage", runs(1), then_a_sample(registry::registry_long_down))
             .testing(NOT_HAMMERED)
                 .random("mixed", runs(10), mixed::safety),
     ]

@@ -191,6 +191,18 @@ pub fn stays_departed(history: &History, evidence: &mut Evidence) -> Verdict {
     Ok(())
 }
 
+/// The first attempt at an instance from that time on.
+fn first_attempt_since(history: &History, instance: InstanceId, from_ms: u64) -> Option<&Attempt> {
+    history.attempts_at(instance).find(|attempt| attempt.at_ms >= from_ms)
+}
+
+/// When the last call of the run began, if enough calls follow `from_ms` that every instance that is up must have had
+/// one. All that the contract promises a healthy instance is its share of [`SAMPLE_CALLS`] calls per instance.
+fn share_due_ms(history: &History, from_ms: u64) -> Option<u64> {
+    let last_ms = history.calls.last()?.began_ms;
+    history.after_calls(from_ms, SAMPLE_CALLS * history.up(last_ms).len()).and(Some(last_ms))
+}
+
 /// A stale update does not remove an instance that is up.
 pub fn stays_in_use(history: &History, evidence: &mut Evidence) -> Verdict {
     for old in stale_updates(history) {
@@ -198,19 +210,16 @@ pub fn stays_in_use(history: &History, evidence: &mut Evidence) -> Verdict {
         if history.status(instance, old.readable_ms) != Some(Status::Up) {
             continue;
         }
-        // An instance that is in use gets an attempt within this many calls. With fewer, the run shows nothing.
-        let Some(to_ms) = history.after_calls(old.settled_ms, PATIENCE_CALLS * history.instances().len()) else {
-            continue;
-        };
-        let got = |from_ms, to_ms| {
-            history.attempts_at(instance).filter(|attempt| (from_ms..to_ms).contains(&attempt.at_ms)).count()
-        };
-        let update = newest(history, instance, old.readable_ms);
-        // A balancer that does not take the instance back, even without old news, is reported by another rule.
-        if got(update.readable_ms, old.readable_ms) == 0 {
+        if first_attempt_since(history, instance, old.settled_ms).is_some() {
+            evidence.count(STALE_AFTER_RETURN);
             continue;
         }
-        if got(old.settled_ms, to_ms) == 0 {
+        let update = newest(history, instance, old.readable_ms);
+        // A balancer that does not take the instance back, even without old news, is reported by another rule.
+        if first_attempt_since(history, instance, update.readable_ms).is_none_or(|it| it.at_ms >= old.readable_ms) {
+            continue;
+        }
+        if let Some(to_ms) = share_due_ms(history, old.settled_ms) {
             let violation = Violation::of(
                 titles::STAYS_IN_USE,
                 format!("{instance} got no more calls after a stale registry update at {} ms", old.readable_ms),
@@ -228,7 +237,6 @@ pub fn stays_in_use(history: &History, evidence: &mut Evidence) -> Verdict {
                 to_ms,
             ));
         }
-        evidence.count(STALE_AFTER_RETURN);
     }
     Ok(())
 }
@@ -258,24 +266,21 @@ pub fn followed_again(history: &History, evidence: &mut Evidence) -> Verdict {
     let Some(back_ms) = history.outages.iter().map(|(_, to_ms)| *to_ms).max() else { return Ok(()) };
     for update in history.updates.iter().filter(|update| update.readable_ms >= back_ms) {
         let instance = update.event.instance;
-        let Some(to_ms) = history.after_calls(update.settled_ms, PATIENCE_CALLS * history.instances().len()) else {
-            continue;
-        };
         let is_up = update.event.status == Status::Up;
         // In its last millisecond the update may or may not have taken effect. So an attempt in it counts for an
         // instance that has joined, but not against one that has left.
         let from_ms = update.settled_ms + u64::from(!is_up);
-        let got = history.attempts_at(instance).find(|attempt| (from_ms..to_ms).contains(&attempt.at_ms));
+        let got = first_attempt_since(history, instance, from_ms);
         if is_up == got.is_some() {
             if is_up {
                 evidence.count(BACK);
             }
             continue;
         }
+        let Some(to_ms) = got.map(|attempt| attempt.at_ms).or_else(|| share_due_ms(history, from_ms)) else { continue };
         let happened = format!(
-            "the registry came back at {back_ms} ms, but its update that {} still had no effect by {} ms",
-            describe_update(&update.event),
-            got.map_or(to_ms, |attempt| attempt.at_ms)
+            "the registry came back at {back_ms} ms, but its update that {} still had no effect by {to_ms} ms",
+            describe_update(&update.event)
         );
         let expected = format!("{instance} gets {} from {from_ms} ms on", if is_up { "calls" } else { "no calls" });
         return Err(match got {
@@ -299,11 +304,9 @@ pub fn followed_again(history: &History, evidence: &mut Evidence) -> Verdict {
 /// Every instance that is up gets calls once the registry is back, even if no later update mentions it.
 fn still_in_use(history: &History, back_ms: u64) -> Verdict {
     let settled_ms = history.updates.iter().map(|update| update.settled_ms).max().unwrap_or(0).max(back_ms);
-    let Some(to_ms) = history.after_calls(settled_ms, PATIENCE_CALLS * history.instances().len()) else {
-        return Ok(());
-    };
+    let Some(to_ms) = share_due_ms(history, settled_ms) else { return Ok(()) };
     for instance in history.up(settled_ms) {
-        if !history.attempts_at(instance).any(|attempt| (settled_ms..to_ms).contains(&attempt.at_ms)) {
+        if first_attempt_since(history, instance, settled_ms).is_none() {
             return Err(mark_missing_attempt(
                 Violation::of(
                     titles::STILL_IN_USE,

@@ -161,7 +161,10 @@ fn due_probes(history: &History, ejection: &Ejection) -> Option<DueProbes> {
             let over_ms = last_ms.saturating_add(history.setup.policy.eject_ms);
             // The balancer must also know that the instance is up, so wait until all updates have taken effect.
             let probe_due_ms = history.fresh_updates().map(|update| update.settled_ms).fold(over_ms, u64::max);
-            Some(DueProbes { probe_due_ms, after_ms: vec![last_ms] })
+            // A success since the last failure may have been the probe. Later attempts are then only owed as a share.
+            let success_ms = first_success_since_failing_ms(history, ejection.instance);
+            let since_ms = success_ms.map_or(last_ms, |sent_ms| sent_ms.min(last_ms));
+            Some(DueProbes { probe_due_ms, after_ms: vec![since_ms] })
         }
         _ => {
             // As in `probes`, an attempt that comes a millisecond early counts.
@@ -178,6 +181,14 @@ fn due_probes(history: &History, ejection: &Ejection) -> Option<DueProbes> {
             Some(DueProbes { probe_due_ms: ejection.probe_due_ms, after_ms })
         }
     }
+}
+
+/// When the first successful attempt was sent that followed the last failure of an instance.
+fn first_success_since_failing_ms(history: &History, instance: InstanceId) -> Option<u64> {
+    let failures = history.attempts_at(instance).filter(|it| matches!(it.ended, Some((_, AttemptEnd::Failed(_)))));
+    let failed_ms = failures.map(Attempt::ended_ms).max()?;
+    let successes = history.attempts_at(instance).filter(|it| matches!(it.ended, Some((_, AttemptEnd::Answered))));
+    successes.map(|success| success.at_ms).find(|sent_ms| *sent_ms >= failed_ms)
 }
 
 /// A probe follows the end of each ejection, and each probe whose caller has gone away.

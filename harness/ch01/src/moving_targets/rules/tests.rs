@@ -61,7 +61,6 @@ fn a_departed_instance_may_get_an_attempt_in_the_last_millisecond_and_no_later()
 fn the_same_deadline_holds_for_a_departure_after_an_outage_of_the_registry() {
     let holds = |at_ms| {
         let history = History { outages: vec![(100, 200)], ..refused(changes(Status::Up, Status::Departed), at_ms) };
-        let history = (0..=PATIENCE_CALLS).fold(history, |history, _| unsent(history, 1_000));
         discovery::followed_again(&history, &mut Evidence::default()).is_ok()
     };
     assert_eq!([LAST_MS, LAST_MS + 1].map(holds), [true, false]);

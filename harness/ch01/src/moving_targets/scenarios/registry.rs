@@ -125,7 +125,6 @@ pub fn old_returns(draw: &mut Draw) -> Schedule {
     let back_ms = draw.random.random_range(150..=250);
     let version = late_version(draw);
     let mut entries = vec![
-        // The last stale update comes by 550 ms. The rule needs `PATIENCE_CALLS` per instance after that.
         calls(200).every_ms(6).starting_at_ms(START_MS),
         announce(instance, Status::Up).version(version).at_ms(back_ms),
     ];
@@ -135,6 +134,22 @@ pub fn old_returns(draw: &mut Draw) -> Schedule {
         entries.push(announce(instance, status).version(draw.random.random_range(2..version)).at_ms(at_ms));
     }
     Plan { setup: setup_with_instances(draw, instances), entries }
+}
+
+/// Ends a scenario with a whole sample of calls, one at a time. Only that many show that an instance is no longer used,
+/// because a balancer may stay with one instance for a while.
+pub fn then_a_sample(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let Plan { setup, mut entries } = scenario(draw);
+        let ends_ms = entries.iter().map(|entry| match *entry {
+            Entry::Calls { from_ms, count, every_ms, .. } => from_ms + count * every_ms,
+            _ => 0,
+        });
+        let every_ms = setup.answers_after_ms + AT_ONCE_MS;
+        let from_ms = ends_ms.max().unwrap_or(0) + every_ms;
+        entries.push(calls(sample_calls(setup.instances)).every_ms(every_ms).starting_at_ms(from_ms));
+        Plan { setup, entries }
+    }
 }
 
 /// The registry is down for a second or two. Finds a balancer that forgets its instances, stops reading the registry,

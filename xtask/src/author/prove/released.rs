@@ -32,9 +32,12 @@ pub const COMMITS: [&str; 7] = [
 
 /// Released variants that break a sentence of the contract that they were released with, by exercise and name. A check may
 /// refuse them, and today's variant of that name is corrected.
-const WRONG: [(&str, &str); 1] = [
+const WRONG: [(&str, &str); 3] = [
     // After a late reply its interval is narrow for a moment and then widens too fast, so a commit can wait too long.
     ("clock_sync", "offset_and_error"),
+    // Both may draw the same instance twice, so a slow one of two can get more than 0.6 times the mean.
+    ("moving_targets", "latency_average"),
+    ("moving_targets", "two_choices_actor"),
 ];
 
 /// What a release is called: the beginning of its commit's id.

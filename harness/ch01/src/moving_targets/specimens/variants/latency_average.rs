@@ -101,8 +101,9 @@ impl Balancer {
             .collect();
         let known: Vec<f64> = hosts.iter().filter_map(|host| host.average_ms).collect();
         let usual_ms = known.iter().sum::<f64>() / known.len().max(1) as f64;
-        let mut draw = || open.get(random.random_range(0..open.len().max(1))).copied();
-        let (one, two) = (draw()?, draw()?);
+        let first = random.random_range(0..open.len().max(1));
+        let one = *open.get(first)?;
+        let two = open[(first + random.random_range(1..open.len().max(2))) % open.len()];
         let best = if hosts[two].cost(usual_ms) < hosts[one].cost(usual_ms) { two } else { one };
         hosts[best].under_way += 1;
         Some(Slot { id: hosts[best].id, state: self.state.clone() })

@@ -157,8 +157,10 @@ impl Clerk {
         if pool.is_empty() {
             return None;
         }
-        let one = pool[self.random.random_range(0..pool.len())];
-        let two = pool[self.random.random_range(0..pool.len())];
+        // The two must differ, or a slow one of two instances would get a quarter of the calls, and sometimes more.
+        let first = self.random.random_range(0..pool.len());
+        let one = pool[first];
+        let two = pool[(first + self.random.random_range(1..pool.len().max(2))) % pool.len()];
         let load = |id: &InstanceId| self.instances[id].tickets.len();
         let chosen = if load(&two) < load(&one) { two } else { one };
         self.tickets += 1;

@@ -16,6 +16,8 @@ pub const MAX_WORKERS: u32 = 80;
 pub const MAX_TASKS: u64 = 3_000;
 /// How much the memory in use may grow from the first half of the largest job to the second.
 pub const GROWTH_BYTES: usize = 8 * 1024;
+/// How much more it may grow for each open task beyond one per worker, in bytes.
+pub const OPEN_TASK_BYTES: usize = 2 * 1024;
 
 // ANCHOR: coordinator
 /// Scatters the tasks of a job over workers that may be slow, fail or die, and gathers the result.
@@ -83,7 +85,8 @@ pub const GROWTH_BYTES: usize = 8 * 1024;
 /// 4. **Too few workers.** While there are fewer than `poison_after` workers, a task that has failed on them stays
 ///    open, and the job may end with [`JobError::NoWorkers`] because of it. Whether the workers on which a task failed
 ///    get it again is up to you.
-/// 5. **Memory.** The second half of the largest job may use [`GROWTH_BYTES`] more than the first.
+/// 5. **Memory.** The second half of the largest job may use [`GROWTH_BYTES`] more than the first, plus
+///    [`OPEN_TASK_BYTES`] for each task by which the peak of open tasks exceeds the number of workers.
 /// 6. **Limits of a job.** A job has 1 to [`MAX_WORKERS`] workers and up to [`MAX_TASKS`] tasks. An id is any `u64`.
 ///    A tally has 0 to 2⁵⁰ lines, and a reason has 0 to 2,000 bytes. A worker may be up to 40 times as slow as the
 ///    others. It may die or start to fail at any time, and come back within 70 s, up to 12 times.

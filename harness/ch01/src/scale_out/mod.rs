@@ -22,8 +22,8 @@ use harness::exercise::table::{Check, check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
 pub use contract::{
-    Cluster, Coordinator, GROWTH_BYTES, JobError, MAX_TASKS, MAX_WORKERS, Policy, Source, Tally, Task, WorkerError,
-    WorkerId,
+    Cluster, Coordinator, GROWTH_BYTES, JobError, MAX_TASKS, MAX_WORKERS, OPEN_TASK_BYTES, Policy, Source, Tally, Task,
+    WorkerError, WorkerId,
 };
 use rules::titles::*;
 use rules::*;
@@ -110,7 +110,8 @@ fn table() -> Vec<Check<Datacenter>> {
             .random("no_faults", runs(6), faults::crowded(speeds::no_faults)),
 
         promise(BOUNDED_MEMORY, strict!(memory_bounded), &[DONE])
-            .scripted("huge", runs(1), faults::huge),
+            .scripted("huge", runs(1), faults::huge)
+            .extreme("huge_and_crowded", 1, |draw, _| faults::huge_and_crowded(draw)),
 
         promise(DROPPED_JOB, strict!(stops), &[DROPPED])
             .random("departure", runs(18), faults::departure),

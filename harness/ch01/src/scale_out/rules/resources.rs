@@ -7,7 +7,7 @@ use render::explain::plural;
 use super::duration::done_again;
 use super::shared::{COORDINATOR, count_if_done, describe_outcome};
 use super::titles::*;
-use crate::scale_out::contract::GROWTH_BYTES;
+use crate::scale_out::contract::{GROWTH_BYTES, OPEN_TASK_BYTES};
 use crate::scale_out::world::history::History;
 use crate::scale_out::world::records::extra_allowed;
 
@@ -49,7 +49,7 @@ pub fn few_open(history: &History, evidence: &mut Evidence) -> Verdict {
     .at(event))
 }
 
-/// The second half of a job needs hardly more memory than the first.
+/// The second half of a job needs hardly more memory than the first, apart from that of its open tasks.
 pub fn memory_bounded(history: &History, evidence: &mut Evidence) -> Verdict {
     count_if_done(history, evidence);
     // Unfinished tasks still take memory in our own records.
@@ -57,14 +57,21 @@ pub fn memory_bounded(history: &History, evidence: &mut Evidence) -> Verdict {
         return Ok(());
     }
     let growth = history.records.second_half_peak_bytes.saturating_sub(history.records.first_half_peak_bytes);
-    if growth <= GROWTH_BYTES {
+    // One task per worker is open in both halves. Further ones may pile up, or need more memory as they are retried.
+    let waiting = history.records.peak_open.saturating_sub(history.policy.workers.into());
+    let allowed = GROWTH_BYTES + waiting as usize * OPEN_TASK_BYTES;
+    if growth <= allowed {
         // No other job is long enough to show a count that overflows, or a coordinator that slows down.
         return done_again(history, evidence);
     }
+    let allowance = match waiting {
+        0 => "however many tasks there are".to_owned(),
+        _ => format!("which allows for {}", plural(history.records.peak_open, "open task")),
+    };
     Err(Violation::of(
         BOUNDED_MEMORY,
         format!("in the second half of a job of {} tasks, the coordinator's memory use kept growing", history.tasks),
-        format!("at most {GROWTH_BYTES} bytes more, however many tasks there are: keep nothing about finished tasks"),
+        format!("at most {allowed} bytes more, {allowance}: keep nothing about finished tasks"),
         format!("{growth} bytes more, or {} per task", growth as u64 / (history.tasks / 2)),
     )
     .by_fine_print("Memory")

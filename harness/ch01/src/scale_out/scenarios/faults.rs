@@ -349,6 +349,17 @@ pub fn huge(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// The largest job, with room for only one open task per worker. Finds memory that is kept per task or per failure,
+/// even in a coordinator that reads so far ahead that the allowance for its open tasks would hide it in [`huge`].
+pub fn huge_and_crowded(draw: &mut Draw) -> Schedule {
+    let workers = 8;
+    let faults = vec![always_failing(3), always_unreachable(5), Entry::LargeIds { mask: draw.random.random() }];
+    let mut schedule = Job { workers, tasks: MAX_TASKS }.with(faults);
+    let policy = Policy { max_open: workers, rest_ms: 100, ..schedule.setup.policy };
+    schedule.setup = Setup { policy, detail: Detail::Numbers };
+    schedule
+}
+
 /// The caller goes away in the middle of the job. Finds spawned tasks that outlive the job's future.
 pub fn departure(draw: &mut Draw) -> Schedule {
     let mut schedule = mixed(draw, End::Any);

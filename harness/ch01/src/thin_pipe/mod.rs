@@ -129,7 +129,8 @@ fn table() -> Vec<Check<Pipe>> {
         promise(titles::HOSTILE_LENGTH, fails_with_little_memory, &[FORGED])
             .random("just_too_long", runs(5), hostile::just_too_long)
             .random("torn_record", runs(3), hostile::torn_record)
-            .random("huge_length", runs(13), hostile::huge_length),
+            .random("huge_length", runs(13), hostile::huge_length)
+            .random("any_header", runs(8), hostile::any_header),
 
         promise(titles::BOMB, fails_with_little_memory, &[FORGED])
             .scripted("empty_records", runs(1), hostile::empty_records)
@@ -173,6 +174,8 @@ fn mixed_and_extreme_runs() -> Check<Pipe> {
         .testing(titles::TAKEN_AT_ONCE)
             .scripted("largest_window", runs(1), sender::largest_window)
             .scripted("most_records", runs(1), sender::most_behind_a_stuck_frame)
+        .testing(titles::BROKEN_LINK)
+            .extreme("late", 2, |draw, _| broken_link::break_late(draw))
         .testing(titles::BACKPRESSURE)
             .scripted("large_frames", runs(1), receiver::large_frames)
             .scripted("countless_reads", runs(1), receiver::countless_reads)

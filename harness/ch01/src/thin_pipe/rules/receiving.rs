@@ -102,8 +102,10 @@ fn little_memory(history: &History) -> Verdict {
     // receiver was dropped.
     let held = history.peak_bytes.saturating_sub(kept).max(history.left_bytes);
     if held > allowed {
-        let has_false_length =
-            matches!(history.damage, Some((Damage::Forged(Forgery::Frame { .. } | Forgery::Record { .. }), _)));
+        let has_false_length = matches!(
+            history.damage,
+            Some((Damage::Forged(Forgery::Frame { .. } | Forgery::Header { .. } | Forgery::Record { .. }), _))
+        );
         let violation = Violation::of(
             if has_false_length { titles::HOSTILE_LENGTH } else { titles::LITTLE_MEMORY },
             format!("the receiver held {} KiB of memory", held >> 10),

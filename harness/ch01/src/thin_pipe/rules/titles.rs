@@ -41,7 +41,7 @@ const UNKNOWN_KIND: &str = "A frame of an unknown kind is an error";
 /// The title for not refusing this frame.
 pub fn of_forgery(forgery: Forgery) -> &'static str {
     match forgery {
-        Forgery::Frame { .. } | Forgery::Overlong { .. } => LONG_FRAME,
+        Forgery::Frame { .. } | Forgery::Header { .. } | Forgery::Overlong { .. } => LONG_FRAME,
         Forgery::Record { .. } | Forgery::Torn { .. } | Forgery::Crumbs => WHOLE_RECORDS,
         Forgery::Bomb { .. } => BOMB,
         Forgery::Kind { .. } => UNKNOWN_KIND,

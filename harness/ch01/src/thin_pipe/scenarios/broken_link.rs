@@ -8,6 +8,7 @@ use rand::RngExt;
 use super::super::contract::{HEADER_BYTES, LENGTH_BYTES, Policy};
 use super::super::world::schedule::{Entry, Make};
 use super::sender::{anything, short};
+use super::streams::many_frames;
 use super::{Burst, POLICY, Schedule, length};
 
 /// The link breaks somewhere in a schedule of any kind. Finds a write error that is ignored or reported as another
@@ -83,5 +84,18 @@ pub fn break_with_a_full_window(draw: &mut Draw) -> Schedule {
         // The records have at least 12,000 bytes, so more than a window of them is left after the break.
         Entry::Break { offset: draw.random.random_range(0..=5_000) },
     ];
+    Plan { setup, entries }
+}
+
+/// The link breaks after more than a thousand frames, and the next write is a data frame or the end frame. Finds a
+/// sender that handles errors only early in a stream.
+pub fn break_late(draw: &mut Draw) -> Schedule {
+    let sends_after_break = draw.case(&[false, true]);
+    let setup = many_frames(draw).setup;
+    let full_frames = |count| Burst { count, bytes: setup.policy.frame_bytes - LENGTH_BYTES, make: Make::Noise };
+    // The link is so fast that these frames are on the wire long before the break.
+    let mut entries =
+        vec![full_frames(1_100).at_ms(0), Entry::BreakAt { at_ms: 10_000 }, Entry::Finish { at_ms: 12_000 }];
+    entries.extend(sends_after_break.then(|| full_frames(3).at_ms(11_000)));
     Plan { setup, entries }
 }

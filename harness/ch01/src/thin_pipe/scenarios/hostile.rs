@@ -176,6 +176,18 @@ pub fn huge_length(draw: &mut Draw) -> Schedule {
     forged(draw, forgery)
 }
 
+/// A header of any kind, valid or not, whose length is far too large or only just. Finds a receiver that checks the
+/// length only for some kinds.
+pub fn any_header(draw: &mut Draw) -> Schedule {
+    let frame_bytes = odd_limit(draw);
+    let invalid_kind = draw.random.random_range(FrameKind::End as u8 + 1..=u8::MAX);
+    let allocatable = draw.random.random_range(16 << 20..=128 << 20);
+    let mut cases = draw.cases();
+    let kind = cases.next(&[invalid_kind, FrameKind::Stored as u8, FrameKind::Deflated as u8, FrameKind::End as u8]);
+    let length = cases.next(&[allocatable, frame_bytes as u32 + 1]);
+    forged_in(frame_bytes, draw, Forgery::Header { length, kind })
+}
+
 /// A frame full of empty records, but a valid one. Reading the first records is enough. Finds a receiver that needs too
 /// much memory because it unpacks all records at once.
 pub fn empty_records(draw: &mut Draw) -> Schedule {

@@ -60,7 +60,8 @@ pub fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
         peer::frame(kind, number, &if kind == FrameKind::Deflated { peer::deflate(&content) } else { content })
     };
     match forgery {
-        Forgery::Frame { length, kind } => peer::huge_frame(kind, number, length),
+        Forgery::Frame { length, kind } => peer::huge_frame(kind as u8, number, length),
+        Forgery::Header { length, kind } => peer::huge_frame(kind, number, length),
         Forgery::Record { length, kind } => framed(kind, peer::huge_record(length)),
         Forgery::Torn { bytes, is_first, kind } => framed(kind, peer::torn_record(bytes, is_first)),
         Forgery::Bomb { is_one_record } => {

@@ -221,8 +221,8 @@ pub fn frame_of_kind(kind: u8, number: u32, body: &[u8]) -> Vec<u8> {
 }
 
 /// A frame header that announces a body of that length. The body never comes.
-pub fn huge_frame(kind: FrameKind, number: u32, length: u32) -> Vec<u8> {
-    header(kind as u8, number, length, &[])
+pub fn huge_frame(kind: u8, number: u32, length: u32) -> Vec<u8> {
+    header(kind, number, length, &[])
 }
 
 /// A content that announces this length for its first record. Apart from that length it is valid, so no other mistake

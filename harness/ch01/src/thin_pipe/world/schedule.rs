@@ -112,6 +112,8 @@ pub enum Forgery {
     Crumbs,
     /// A frame of a kind that does not exist.
     Kind { kind: u8 },
+    /// A header with any kind byte announces a length, and no body comes.
+    Header { length: u32, kind: u8 },
 }
 
 /// The size of a bomb's content, in bytes.
@@ -187,6 +189,9 @@ impl fmt::Display for Entry {
                     Forgery::Overlong { by } => format!("has {by} more bytes of content than allowed"),
                     Forgery::Crumbs => "is full of empty records, of which the last is cut off".to_owned(),
                     Forgery::Kind { kind } => format!("is of kind {kind}, which does not exist"),
+                    Forgery::Header { length, kind } => {
+                        format!("is of kind {kind} and says that its body has {length} bytes")
+                    }
                 };
                 write!(out, "frame {number} {what}, and nothing comes after it for a while")
             }

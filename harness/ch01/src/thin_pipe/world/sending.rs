@@ -188,7 +188,7 @@ impl SendingEnd {
                     self.link.note_damage(SENDER, Damage::Forged(forgery), format!("frame {number} is forged"));
                     // The stream goes on as if nothing had happened, to catch a receiver that returns an error for one
                     // frame only. A forged frame without a body takes up no frame number.
-                    if !matches!(forgery, Forgery::Frame { .. }) {
+                    if !matches!(forgery, Forgery::Frame { .. } | Forgery::Header { .. }) {
                         frames[number..].iter_mut().for_each(|frame| *frame = peer::renumbered(frame, 1));
                     }
                     frames.insert(number, forge(number, forgery, self.policy.frame_bytes));

@@ -112,7 +112,8 @@ fn table(make: end::NewCodec, hold: end::MeasureMemory) -> Vec<ValueCheck> {
         reads(titles::PADDED_VARINTS)
             .scripted("one_varint", runs(12), listed(inputs::one_long_varint))
             .random("any_length", runs(12), inputs::long_varints)
-            .scripted("padded_inside", runs(6), listed(inputs::padded_inside)),
+            .scripted("padded_inside", runs(6), listed(inputs::padded_inside))
+            .scripted("padded_everywhere", runs(17), listed(inputs::padded_everywhere)),
 
         refuses(titles::LONG_VARINTS)
             .scripted("each", runs(45), each(faults::long_varint))

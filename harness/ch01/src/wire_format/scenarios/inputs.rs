@@ -18,7 +18,7 @@ use crate::wire_format::world::craft::{field, nested, padded, tag, value, varint
 use crate::wire_format::world::peer;
 use crate::wire_format::world::schema::{
     ALTITUDE, BATTERY_PERCENT, CORRECTS, GUSTS, HUMIDITY, INDOORS, KEY, LENGTH_FIELDS, PLACE, SEQUENCE, SEQUENCE_TAG,
-    SIGNATURE, STATION, TAKEN_AT, TEMPERATURE, VARINT_FIELDS,
+    SIGNATURE, STATION, TAKEN_AT, TEMPERATURE, UNASSIGNED, VARINT_FIELDS,
 };
 use crate::wire_format::world::values::{Input, Value, valid_input};
 
@@ -250,6 +250,24 @@ pub fn padded_inside() -> Vec<Input> {
         valid_input(what, field(CORRECTS, wire::LEN, &inner), Some(3))
     };
     LENGTH_FIELDS.map(input).into()
+}
+
+/// Each kind of field, known or not, with ten bytes for every varint in it: the tag, the length, the value, and each
+/// element of a packed list. Finds a decoder that allows fewer bytes in one of these places.
+pub fn padded_everywhere() -> Vec<Input> {
+    let longest = |value| padded(value, 10);
+    let varints = VARINT_FIELDS.into_iter().chain([UNASSIGNED]).map(|number| (number, wire::VARINT, longest(1)));
+    let fixed = [(STATION, wire::I32), (KEY, wire::I64), (HUMIDITY, wire::I32), (TEMPERATURE, wire::I64)]
+        .map(|(number, wire_type)| (number, wire_type, value(wire_type, 1)));
+    let delimited = LENGTH_FIELDS.map(|number| {
+        let content = if number == GUSTS { [longest(2), longest(u64::MAX)].concat() } else { vec![SEQUENCE_TAG, 1] };
+        (number, wire::LEN, [longest(content.len() as u64), content].concat())
+    });
+    let input = |(number, wire_type, rest): (u64, u8, Vec<u8>)| {
+        let bytes = [longest(number << 3 | u64::from(wire_type)), rest].concat();
+        valid_input(format!("in which every varint of field {number} takes ten bytes"), bytes, None)
+    };
+    varints.chain(fixed).chain(delimited).map(input).collect()
 }
 
 /// Varints that are longer than they have to be, and values with more bits than their field. This is the random

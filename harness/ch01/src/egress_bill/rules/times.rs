@@ -17,11 +17,24 @@ use super::{
     titles,
 };
 
-/// Checks that every subquery is sent when a query begins or when a region fails.
+/// Whether the reply to one subquery could narrow another, or make it needless. Order numbers are unique, so one region
+/// may have all that a filter on them lets through. And a minimum, a maximum or a group that one region has found need
+/// not be found again. Any other query needs every matching row of every partition.
+fn may_build_on_a_reply(query: &Query) -> bool {
+    let is_extreme = |of: &Aggregate| matches!(of, Aggregate::Min(_) | Aggregate::Max(_));
+    query.filter.iter().any(|condition| condition.column == Column::Order)
+        || matches!(&query.select, Select::Groups { of, .. } if of.iter().all(is_extreme))
+}
+
+/// Checks that every subquery is sent when a query begins, when a region fails, or when a reply arrives that was worth
+/// waiting for.
 pub fn at_once(history: &History, _: &mut Evidence) -> Verdict {
     let Some(query) = main_query(history) else { return Ok(()) };
-    let occasions_ms =
-        || history.subqueries.iter().filter_map(|sub| sub.failed_ms).chain(history.starts_ms.iter().copied());
+    // A subquery may belong to any of the queries that run at the same time.
+    let mut queries = history.concurrent_queries().map(|other| &other.record).chain([query]);
+    let may_wait = queries.any(|record| may_build_on_a_reply(&record.query));
+    let ended_ms = |sub: &SubqueryRecord| if may_wait { sub.failed_ms.or(sub.replied_ms) } else { sub.failed_ms };
+    let occasions_ms = || history.subqueries.iter().filter_map(ended_ms).chain(history.starts_ms.iter().copied());
     let is_prompt = |sub: &&SubqueryRecord| occasions_ms().any(|ms| (ms..=ms + TOLERANCE_MS).contains(&sub.at_ms));
     let Some(late) = history.subqueries.iter().find(|sub| !is_prompt(sub)) else { return Ok(()) };
     let before = history.subqueries.iter().rfind(|sub| sub.at_ms < late.at_ms).map_or(String::new(), |sub| {
@@ -45,7 +58,11 @@ pub fn at_once(history: &History, _: &mut Evidence) -> Verdict {
             "{} was asked {} ms after the query began, although no region had just failed",
             late.region, late.at_ms
         ),
-        "every subquery is sent when the query begins, or right after a region fails",
+        if may_wait {
+            "every subquery is sent when the query begins, or right after a region replies or fails"
+        } else {
+            "every subquery is sent when the query begins, or right after a region fails"
+        },
         format!("a subquery at {} ms{before}", query.run_ms(late.at_ms)),
     );
     Err(at_subquery(violation, query, late))
@@ -174,4 +191,56 @@ pub fn ends_by_its_deadline(query: &QueryRecord) -> Verdict {
         format!("{} after {} ms", query.outcome, query.took_ms),
     );
     Err(violation.at(query.overdue.unwrap_or(query.ended)))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::{BTreeMap, BTreeSet};
+
+    use sim::EventId;
+
+    use super::*;
+
+    /// Whether a count with a condition on this column may ask Sydney at that time, if home has replied at 10 ms.
+    fn may_ask_later(column: Column, at_ms: u64) -> bool {
+        let filter = vec![Condition { column, is: Comparison::Equal, value: 1 }];
+        let select = Select::Groups { by: None, of: vec![Aggregate::Count] };
+        let asked = |region, at_ms| {
+            let subquery = Subquery { partitions: Vec::new(), filter: filter.clone(), select: select.clone() };
+            SubqueryRecord { region, subquery, at_ms, failed_ms: None, replied_ms: Some(at_ms + 10), reply: None }
+        };
+        let answers_within_ms = BTreeMap::from(Region::ALL.map(|region| (region, 20)));
+        let history = History {
+            catalog: Catalog {
+                home: Region::Frankfurt,
+                replicas: BTreeMap::new(),
+                answers_within_ms,
+                prices: Vec::new(),
+            },
+            table: BTreeMap::from([(PartitionId(1), Vec::new())]),
+            dead: BTreeSet::new(),
+            subqueries: vec![asked(Region::Frankfurt, 0), asked(Region::Sydney, at_ms)],
+            query: Some(QueryRecord {
+                query: Query { filter, select, deadline_ms: 100 },
+                began_ms: 0,
+                took_ms: at_ms + 10,
+                has_met_a_failure: false,
+                ended: EventId(0),
+                overdue: None,
+                outcome: Outcome::Never,
+            }),
+            callers: 1,
+            others: Vec::new(),
+            starts_ms: vec![0],
+            earlier: Vec::new(),
+        };
+        at_once(&history, &mut Evidence::default()).is_ok()
+    }
+
+    #[test]
+    fn a_subquery_may_wait_only_for_a_reply_that_could_make_it_needless() {
+        assert!(may_ask_later(Column::Order, 10));
+        assert!(!may_ask_later(Column::Order, 15));
+        assert!(!may_ask_later(Column::Customer, 10));
+    }
 }

@@ -79,6 +79,7 @@ impl Machines {
         let relative = |sub: &SubqueryRecord| SubqueryRecord {
             at_ms: sub.at_ms - began_ms,
             failed_ms: sub.failed_ms.map(|ms| ms - began_ms),
+            replied_ms: sub.replied_ms.map(|ms| ms - began_ms),
             ..sub.clone()
         };
         self.shared.records()[before..].iter().map(relative).collect()
@@ -233,7 +234,14 @@ impl Regions for Machines {
         let fault = shared.fault(region);
         let nth = {
             let mut records = shared.records();
-            records.push(SubqueryRecord { region, subquery: subquery.clone(), at_ms, failed_ms: None, reply: None });
+            records.push(SubqueryRecord {
+                region,
+                subquery: subquery.clone(),
+                at_ms,
+                failed_ms: None,
+                replied_ms: None,
+                reply: None,
+            });
             records.len() - 1
         };
         let (sender, receiver) = oneshot::channel();
@@ -246,7 +254,9 @@ impl Regions for Machines {
         match response.message {
             Some(message) => {
                 let arrival = async_run.receive(lane, message);
-                if let Some(reply) = &mut shared.records()[nth].reply {
+                let record = &mut shared.records()[nth];
+                record.replied_ms = Some(async_run.now_ms());
+                if let Some(reply) = &mut record.reply {
                     async_run.count(evidence::REPLIED);
                     reply.arrival = Some(arrival);
                 }

@@ -97,6 +97,8 @@ pub struct SubqueryRecord {
     pub at_ms: u64,
     /// When the planner first knew that the region had failed, or would have known if it had waited long enough.
     pub failed_ms: Option<u64>,
+    /// When the planner received the reply, if it was waiting for it.
+    pub replied_ms: Option<u64>,
     /// The region's reply, if it sent one.
     pub reply: Option<ReplyRecord>,
 }

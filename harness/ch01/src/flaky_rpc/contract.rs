@@ -71,7 +71,7 @@ pub const MAX_BUDGET: u32 = 1_000;
 ///   `retry_burst + retries_per_s * t` retries. A retry counts at the time it is sent.
 /// - If the budget doesn't allow a retry, the call must either fail with [`CallError::Unavailable`] or wait until a
 ///   retry is allowed. While the budget allows a retry, the call must keep trying.
-/// - Once the bank responds again, new calls must succeed.
+/// - Once the bank responds again, new calls must succeed, unless replies to other calls use up the budget.
 /// - Every promise must also hold when all faults are combined, and with extreme numbers. A call may need
 ///   [`MAX_ATTEMPTS`] attempts, and `retry_after_ms` may be [`u64::MAX`].
 ///

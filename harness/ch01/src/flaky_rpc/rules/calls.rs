@@ -5,8 +5,8 @@
 
 use super::*;
 
-/// How long after an outage late replies may still make calls fail that have no budget for a retry. The scenarios in
-/// `outages.rs` space their calls by this time, so only the first call after an outage can be excused.
+/// How long after an outage a call may still fail because it has no budget for a retry. The scenarios in `outages.rs`
+/// space their calls by this time, so only a late reply can excuse the second call after an outage.
 const RECOVERY_MS: u64 = 5_000;
 
 /// Where nothing goes wrong, a call sends an attempt at once and returns the receipt that it gets.
@@ -255,9 +255,11 @@ pub fn recovers(history: &History, evidence: &mut Evidence) -> Verdict {
     let Some(outage_end_ms) = history.outages.iter().map(|(_, to_ms)| *to_ms).max() else { return Ok(()) };
     for call in history.calls.iter().filter(|call| call.began_ms >= outage_end_ms) {
         evidence.count(AFTER_OUTAGE);
-        let may_have_met_a_late_reply = call.began_ms < outage_end_ms + RECOVERY_MS
-            && attempts_of(history, call).iter().any(|sent| sent.needs_retry());
-        if !may_have_met_a_late_reply && !matches!(call.outcome, CallOutcome::Returned(Ok(_))) {
+        // Late replies can stay on a connection for good, and each costs a retry that the budget may not allow.
+        let is_recovering = call.began_ms < outage_end_ms + RECOVERY_MS;
+        let is_excused =
+            attempts_of(history, call).iter().any(|sent| sent.got_late_reply() || is_recovering && sent.needs_retry());
+        if !is_excused && !matches!(call.outcome, CallOutcome::Returned(Ok(_))) {
             let name = describe_call(call);
             let actual =
                 format!("{} after {}", call.outcome, plural(attempts_of(history, call).len() as u64, "attempt"));

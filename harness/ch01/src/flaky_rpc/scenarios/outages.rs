@@ -7,8 +7,8 @@ use super::*;
 /// The time for all outages of a run. The rest of a client's life is for the calls after them.
 const MAX_OUTAGES_MS: u64 = LIFETIME_MS - 30_000;
 
-/// The time between two calls after an outage. It equals `RECOVERY_MS` in `rules/calls.rs`, so late replies may excuse
-/// a failure of the first call, but not of the second.
+/// The time between two calls after an outage. It equals `RECOVERY_MS` in `rules/calls.rs`, so the second call is
+/// made after the client has had time to recover.
 const APART_MS: u64 = 5_000;
 
 /// The ways in which attempts fail during an outage.

@@ -90,10 +90,15 @@ impl AttemptRecord {
     /// Whether the attempt ended with neither a refusal nor the receipt of its own call.
     pub fn needs_retry(&self) -> bool {
         match &self.ended {
-            Some((_, AttemptEnd::Answered(reply))) => reply.answers != self.attempt.key,
+            Some((_, AttemptEnd::Answered(_))) => self.got_late_reply(),
             Some((_, AttemptEnd::Failed(TransportError::Rejected { .. }))) | None => false,
             Some(_) => true,
         }
+    }
+
+    /// Whether it got the reply to another call.
+    pub fn got_late_reply(&self) -> bool {
+        matches!(&self.ended, Some((_, AttemptEnd::Answered(reply))) if reply.answers != self.attempt.key)
     }
 
     /// How long the server asked the client to wait after this attempt; 0 if it did not ask.

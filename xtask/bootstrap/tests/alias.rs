@@ -60,9 +60,8 @@ impl Workspace {
         let of_bootstrap = of_bootstrap.iter().map(String::as_str).chain(["Cargo.toml"]);
         let of_bootstrap = Vec::from_iter(of_bootstrap.map(|file| format!("xtask/bootstrap/{file}")));
         let of_launcher = ["old_rust.rs", "shown_build.rs"].map(|file| format!("xtask/launcher/src/{file}"));
-        for path in
-            of_bootstrap.iter().chain(&of_launcher).map(String::as_str).chain([".cargo/config.toml", "Cargo.lock"])
-        {
+        let others = ["harness/support/fsync/src/retry.rs", ".cargo/config.toml", "Cargo.lock"];
+        for path in of_bootstrap.iter().chain(&of_launcher).map(String::as_str).chain(others) {
             workspace.write(path, &fs::read_to_string(course.join(path)).expect("the course has it"));
         }
         workspace.write("Cargo.toml", MANIFEST);

@@ -144,7 +144,8 @@ fn an_entry_for_the_leader_waits_until_there_is_one() {
     assert_eq!(faults.len(), 2, "{faults:?}");
     assert!(matches!(history.faults[0], Fault::Crash { node, when: When::At(38), .. } if node == n(1)));
     let lost: Vec<(usize, Span)> = history.losses().into_iter().map(|(node, span)| (node.index(), span)).collect();
-    assert_eq!(lost, [(0, Span::new(38, 43)), (0, Span::new(40, 540)), (1, Span::new(40, 540))]);
+    // The crashed node is cut off before it restarts, so its outage goes on.
+    assert_eq!(lost, [(0, Span::new(38, 540)), (0, Span::new(40, 540)), (1, Span::new(40, 540))]);
     assert_eq!(history.requests().count(), 1, "a leader that is down is asked for nothing");
 }
 

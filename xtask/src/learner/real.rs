@@ -23,6 +23,7 @@ use crate::course::progress::{self, Progress};
 use crate::course::project::Project;
 use crate::course::source::Source;
 use crate::course::{lookup, playable};
+use crate::supervise::grade::PIPE_COLUMNS;
 use crate::system::interrupt::Guarded;
 use crate::system::lock::{self, Lock};
 use crate::system::meter::Meter;
@@ -175,6 +176,7 @@ fn options(args: &RunArgs, folder: PathBuf, code: String) -> Options {
 fn relay(context: &Context, program: &Path, options: &Options) -> Result<Exit, Failure> {
     let mut command = Command::new(program);
     command.arg("cluster").arg(serde_json::to_string(options).expect("the folder is named in ASCII"));
+    command.env("COLUMNS", context.paint.columns().unwrap_or(PIPE_COLUMNS).to_string());
     let child = Guarded::spawn(command.current_dir(&context.root).stdin(Stdio::piped()).stdout(Stdio::piped()))
         .map_err(|error| Failure::new(format!("{} can't be started: {error}.", program.display())))?;
     let mut input = child.stdin();

@@ -11,6 +11,11 @@ use sim::{NodeId, Tone};
 /// How many lines of a node's outputs and prints are shown per second.
 const LINES_A_SECOND: u64 = 20;
 
+/// How wide the user's terminal is. The command passes that on, because this program writes to a pipe.
+pub fn columns() -> usize {
+    std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok()).unwrap_or(80)
+}
+
 pub fn show(text: &Text) {
     let line = serde_json::to_string(text).expect("a text has only string keys");
     // If nobody reads it, this process is about to end.

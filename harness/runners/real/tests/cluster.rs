@@ -123,6 +123,7 @@ impl Cluster {
         // Any ports: other tests may be running.
         let options = serde_json::to_string(&Options { port: Some(0), ..options }).unwrap();
         let mut command = Command::new(std::env::current_exe().unwrap());
+        command.env("COLUMNS", "60");
         let mut child =
             command.args(["cluster", &options]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         Cluster { lines: BufReader::new(child.stdout.take().unwrap()).lines(), child, shown: String::new() }
@@ -204,7 +205,9 @@ fn send_command(mut connection: &TcpStream, command: &str) -> String {
 
 fn the_solution_is_linearizable_while_nodes_are_killed() {
     let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("solution", folder.path(), Some(Load { seconds: 4, kills: 6, clients: 4 }));
+    let mut cluster = Cluster::start("solution", folder.path(), Some(Load { seconds: 4, kills: 6, clients: 4 }));
+    let axis = std::iter::from_fn(|| cluster.next()).find(|line| line.contains("└──")).expect("there is a chart");
+    assert!((40..=60).contains(&axis.chars().count()), "{axis}");
     cluster.ends_with(0, "of unknown outcome, 6 kills (1 of them of 3 nodes at once).");
     assert!(std::fs::read_to_string(folder.path().join("latency.svg")).unwrap().contains("median"));
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use render::chart::{Chart, Markers, Series};
 use render::explain::{ms_of_us, thousands};
-use report::Text;
+use report::{Style, Text};
 
 use crate::error::RunError;
 use crate::{files, screen};
@@ -21,6 +21,9 @@ const MAX_INTERVALS: u64 = 6_000;
 
 /// How much of a load a terminal shows in detail. It has about one column for each fine interval of that.
 const DETAIL_US: u64 = 4_000_000;
+
+/// A wider chart would only stretch the same points.
+const MAX_COLUMNS: usize = 100;
 
 /// The time of a load, in microseconds.
 #[derive(Clone, Copy)]
@@ -144,15 +147,15 @@ pub fn show(
     let chart = chart_of(time);
     let path = folder.join(format!("{}.svg", chart.title.to_lowercase()));
     fs::write(&path, chart.svg_with(&time.markers(kills_us))).map_err(|error| files::cannot_write(&path, &error))?;
-    let title = format!("{} (also in {})", chart.title, path.display());
-    print(&Chart { title, ..chart_of(LoadTime::new(time.from_us, time.until_us)) }, time, kills_us);
+    print(&chart_of(LoadTime::new(time.from_us, time.until_us)), time, kills_us);
+    screen::show(Text::default().push(Style::Dim, format!("Also in {}", path.display())));
     Ok(())
 }
 
 /// Shows the chart of this time in the terminal.
 pub fn print(chart: &Chart, time: LoadTime, kills_us: &[u64]) {
     screen::show(&Text::plain(" "));
-    screen::show(&chart.terminal_with(&time.markers(kills_us), 100, 10));
+    screen::show(&chart.terminal_with(&time.markers(kills_us), screen::columns().min(MAX_COLUMNS), 10));
 }
 
 #[cfg(test)]

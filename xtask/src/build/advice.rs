@@ -46,6 +46,8 @@ enum Mistake {
     HashSet,
     HashMap,
     StateWithoutHash,
+    JoinOfNonStrings,
+    ContextInItsOwnArguments,
 }
 
 /// One note for each kind of mistake that rustc's errors and warnings show, with its lines. `source` is the file that
@@ -105,6 +107,7 @@ impl Mistake {
             .or_else(|| ownership::mistake(message, source))
             .or_else(|| about_sharing(message, &source.code))
             .or_else(|| about_hash(message))
+            .or_else(|| about_calls(message))
     }
 
     /// Where to look. That is not always where rustc points first.
@@ -184,6 +187,19 @@ fn items<'c, 's>(code: &'c [Token<'s>], first: &'c [&str]) -> impl Iterator<Item
 
 fn contains(tokens: &[Token<'_>], texts: &[&str]) -> bool {
     tokens.windows(texts.len()).any(|window| begins_with(window, texts))
+}
+
+/// Two calls that look right, and for which rustc suggests nothing.
+fn about_calls(message: &Message<'_>) -> Option<Mistake> {
+    match message.code {
+        "E0599" if message.says("]: Join<_>`") || message.says("]: Concat<_>`") => Some(Mistake::JoinOfNonStrings),
+        "E0499" | "E0502" if message.labelled("borrow later used by call").is_some() => {
+            let first = message.labelled("mutable borrow occurs here")?;
+            let is_random = first.location.code().contains(".random()") && message.quoted_after("")?.starts_with('*');
+            is_random.then_some(Mistake::ContextInItsOwnArguments)
+        }
+        _ => None,
+    }
 }
 
 fn about_hash(message: &Message<'_>) -> Option<Mistake> {

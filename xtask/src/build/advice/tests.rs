@@ -4,7 +4,7 @@ use testkit::Scratch;
 
 use super::*;
 
-const ALL: [Mistake; 20] = [
+const ALL: [Mistake; 22] = [
     Mistake::AwaitInTimeout,
     Mistake::AwaitInSpawn,
     Mistake::AwaitInClosure,
@@ -25,6 +25,8 @@ const ALL: [Mistake; 20] = [
     Mistake::HashSet,
     Mistake::HashMap,
     Mistake::StateWithoutHash,
+    Mistake::JoinOfNonStrings,
+    Mistake::ContextInItsOwnArguments,
 ];
 
 /// What the programs below have in common. `send` has the type that `#[async_trait]` gives to a method.
@@ -243,4 +245,24 @@ fn messages_that_are_cut_off_are_no_reason_to_fall_over() {
     for end in (0..compiler.len()).step_by(97).filter(|end| compiler.is_char_boundary(*end)) {
         assert!(notes(&compiler[..end], "struct } #[async_trait").len() <= whole);
     }
+}
+
+#[test]
+fn only_strings_can_be_joined() {
+    let program = "fn a(names: Vec<&String>) { names.join(\" \"); } // JoinOfNonStrings
+        fn b(numbers: Vec<u8>) { numbers.concat(); } // JoinOfNonStrings
+        fn c(names: BTreeSet<String>) { names.join(\" \"); } // alike";
+    let (source, compiler) = compiled("advice-join", program);
+    tells_mistakes_from_errors_that_look_alike(&source, &without_ansi(&compiler));
+}
+
+#[test]
+fn the_arguments_of_a_random_draw_cannot_use_the_context() {
+    let program = "struct Context(Vec<usize>);
+        impl Context { fn random(&mut self) -> &mut Vec<usize> { &mut self.0 } fn count(&self) -> usize { 3 } }
+        fn a(context: &mut Context) { context.random().push(context.count()); } // ContextInItsOwnArguments
+        fn b(context: &mut Context) { context.random().push(context.random().len()); } // ContextInItsOwnArguments
+        fn c(all: &mut Vec<Vec<usize>>) { all.first_mut().unwrap().push(all.len()); } // alike";
+    let (source, compiler) = compiled("advice-random", program);
+    tells_mistakes_from_errors_that_look_alike(&source, &without_ansi(&compiler));
 }

@@ -99,6 +99,14 @@ impl Mistake {
                  seen. Add `Hash` to the type's `#[derive(…)]`. Use `BTreeSet` and `BTreeMap` in it, not `HashSet` or \
                  `HashMap`."
             }
+            Mistake::JoinOfNonStrings => {
+                "`join` and `concat` need a list of `String` or `&str`, and a `&String` or a number is neither. Convert \
+                 the items when you collect them: `.map(|item| item.to_string())`."
+            }
+            Mistake::ContextInItsOwnArguments => {
+                "`random()` borrows the context until the whole call ends, so the arguments can't use it too. Compute \
+                 them first: `let count = context.node_count();`, and then `context.random().random_range(0..count)`."
+            }
         }
     }
 }

@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 use crate::Failure;
 use crate::author::prove::specimen::Specimen;
 use crate::build::compile::Output;
-use crate::course::progress::Progress;
+use crate::course::progress::{Progress, Sources};
+use crate::course::route::Route;
 use crate::course::source::Source;
 use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::learner::watch::model::Model;
@@ -188,7 +189,27 @@ pub(crate) mod in_supervise {
 
 /// What [`crate::show`] exports again, because that module has kept its path.
 pub(crate) mod in_show {
-    pub use crate::show::{MAX_LINES as MOST_LINES, MAX_STEPS as MOST_STEPS, story_and_verdicts as glance};
+    pub use crate::show::{
+        MAX_LINES as MOST_LINES, MAX_STEPS as MOST_STEPS, at_a_glance as glance, at_a_glance as story_and_verdicts,
+    };
+}
+
+/// What the modules of [`crate::show`] export again.
+pub(crate) mod below_show {
+    use crate::course::progress::Progress;
+    use crate::course::syllabus::Guide;
+    use crate::course::{Chapter, Exercise};
+
+    pub use crate::show::summary_on_a_syllabus;
+
+    pub fn ends_chapter(guide: &Guide, chapter: &Chapter, exercise: &Exercise, progress: &Progress) -> bool {
+        guide.has_chapters() && progress.needs(chapter, exercise) && chapter.passes(|id| progress.passed(id))
+    }
+
+    pub fn bar_of_course(pair: (&Chapter, &Exercise), progress: &Progress, passed: usize, chapters: usize) -> String {
+        let required = progress.needs(pair.0, pair.1).then(|| pair.0.needed(|id| progress.passed(id)));
+        crate::show::bar::of_chapter(pair, required, progress, [passed, chapters])
+    }
 }
 
 #[doc(hidden)]
@@ -209,6 +230,18 @@ impl Exercise {
 impl Progress {
     pub fn stage_at_hand<'c>(&self, exercise: &'c Exercise) -> Option<Staged<'c>> {
         self.current_stage(exercise)
+    }
+
+    pub fn current_exercise<'c>(&self, course: &'c Course) -> Option<(&'c Chapter, &'c Exercise)> {
+        Route::new(course, None, self, &Sources::default()).next().map(|next| (next.chapter, next.exercise))
+    }
+
+    pub fn has_completed(&self, course: &Course) -> bool {
+        Route::new(course, None, self, &Sources::default()).is_complete()
+    }
+
+    pub fn detour_after<'c>(&self, course: &'c Course, id: &str) -> Option<&'c Exercise> {
+        Route::new(course, None, self, &Sources::default()).after(id)
     }
 
     pub fn at_hand<'c>(&self, course: &'c Course) -> Option<(&'c Chapter, &'c Exercise)> {

@@ -40,6 +40,7 @@ check=$4 status=holds
 frame "{\"started\":{\"exercise\":\"$2\",\"check\":\"$check\"}}"
 case "$* $(cat exercises/ch01-one/src/$2.rs)" in
     *killed*) kill -KILL $$ ;;
+    *"first --check it_lasts"*half*) status=violated ;;
     *--deep*rare*) status=violated ;;
     *--deep*endless*)
         echo $$ > deep-process
@@ -242,13 +243,68 @@ fn keys_show_a_hint_the_list_and_the_next_exercise() {
     session.sees("The second");
 }
 
-#[test]
-fn it_follows_a_syllabus_up_to_its_stages_and_to_its_end() {
+/// The small course, with two stages in its first exercise.
+fn course_with_stages() -> String {
     let stages = r#"checks = [{ name = "it_works", points = 3, stage = "a" }, { name = "it_lasts", points = 1, stage = "b" }]
 stage = [{ name = "a", title = "A", hints = ["a"] }, { name = "b", title = "B", hints = ["b"] }]
 "#;
     let (opening, rest) = COURSE.split_once("hints = [\"a nudge").unwrap();
-    let course = format!("{opening}{stages}{}", &rest[rest.find("[[chapter.exercise]]").unwrap()..]);
+    format!("{opening}{stages}{}", &rest[rest.find("[[chapter.exercise]]").unwrap()..])
+}
+
+#[test]
+fn after_a_stage_the_screen_begins_with_the_pass_and_the_next_task() {
+    let course = course_with_stages();
+    let files = [("course.toml", course.as_str()), ("docs/syllabuses/guide.toml", "after.'first/a' = 'Try it out.'")];
+    let mut session = Session::with_files("stage", &["watch", "--no-deep"], "// passes half\n", &files);
+    session.sees("has one check");
+    let screen = &session.drawn[session.drawn.rfind("stage 2 of 2").unwrap()..];
+    let places =
+        ["✓ Stage 1 passed", "Try it out.", "Your task in stage 2", "has one check"].map(|text| screen.find(text));
+    assert!(places[0].is_some() && places.is_sorted(), "{screen}");
+}
+
+#[test]
+fn q_closes_a_lesson_before_it_quits() {
+    let files = [("lessons/src/ch01/first.md", "# The first\n\nRead this.\n")];
+    let mut session = Session::with_files("closes", &["watch"], STUB, &files);
+    session.sees("not started yet");
+    for (key, text) in [('e', "back to the check"), ('q', "quit"), ('l', "Last check"), ('q', "quit")] {
+        session.press(key);
+        session.sees(text);
+    }
+}
+
+#[test]
+fn the_keys_that_are_named_after_a_chapter_open_its_practice_and_its_text() {
+    let page =
+        format!("# One\n\nThe whole text.\n\n{}## Practice {{#practice}}\n\nSolve these.\n", "More.\n\n".repeat(90));
+    let files = [("lessons/src/ch01.md", page.as_str()), ("docs/syllabuses/guide.toml", "after.ch01 = 'You can.'")];
+    let mut session = Session::with_files("practice", &["watch", "first", "--no-deep"], "// passes\n", &files);
+    session.sees("first passes");
+    for (key, text) in [('n', " twice"), ('e', "Solve these."), ('e', "The whole text.")] {
+        session.press(key);
+        session.sees(text);
+    }
+}
+
+#[test]
+fn a_path_names_its_exercise_in_every_command() {
+    let path = "./exercises/ch01-one/src/second.rs";
+    let files =
+        [("lessons/src/ch01/second.md", "# The second\n\nRead this.\n"), ("solutions/ch01-one/src/second.rs", "")];
+    let answers =
+        [("hint", "second"), ("lesson", "Read this."), ("solution", "solution second"), ("watch", "The second")];
+    for (command, text) in answers {
+        let mut session = Session::with_files(command, &[command, path], STUB, &files);
+        session.sees(text);
+        assert!(!session.drawn.contains("There is no"), "{}", session.drawn);
+    }
+}
+
+#[test]
+fn it_follows_a_syllabus_up_to_its_stages_and_to_its_end() {
+    let course = course_with_stages();
     let files = [
         ("course.toml", course.as_str()),
         ("docs/syllabuses/way/step-1.toml", "exercise = [{ id = 'second' }]"),

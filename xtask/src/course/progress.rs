@@ -16,9 +16,9 @@ use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::system::lock::Lock;
 use crate::system::{editors, files};
 
+mod order;
 mod reached;
 mod released;
-mod route;
 mod score;
 mod stored;
 
@@ -173,6 +173,15 @@ impl Progress {
         self.exercises.entry(exercise.to_owned()).or_default().taken = stages;
     }
 
+    /// Forgets everything about an exercise but the hints that were shown, because its stub is back.
+    pub(crate) fn reset(&mut self, exercise: &Exercise) {
+        let entry = self.exercises.entry(exercise.id.clone()).or_default();
+        entry.last = None;
+        entry.promises.clear();
+        entry.taken.clear();
+        self.start_over(exercise);
+    }
+
     /// The earlier stages that failed when they last ran, or whose promises this one found broken, the latest first.
     pub fn broken_before<'c>(&self, stage: Staged<'c>) -> Vec<Staged<'c>> {
         let verdicts = self.entry(&stage.exercise.id).promises;
@@ -253,6 +262,8 @@ pub struct Standing {
     pub now: Progress,
     /// The score after it.
     pub score: Score,
+    /// The sources after it.
+    pub sources: Sources,
     /// What was found out about the exercises that pass, for no points.
     pub ungraded: Vec<Ungraded>,
 }
@@ -266,7 +277,7 @@ pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary)
         progress.take(course, before, &sources, summary, files::now_s());
     });
     let score = Score::of(course, &now, &sources);
-    (Standing { earlier, now, score, ungraded: Vec::new() }, notes)
+    (Standing { earlier, now, score, sources, ungraded: Vec::new() }, notes)
 }
 
 /// Loads, changes and saves the progress under a lock. Returns the progress, and a message for the learner, if there is

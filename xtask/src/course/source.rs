@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use intake::{Decoded, Encoding, Limit};
 
-use crate::course::{Chapter, checkout};
+use crate::course::{Chapter, Course, checkout};
 use crate::{Context, Failure};
 
 /// The longest solution takes less than a hundredth of this.
@@ -56,6 +56,12 @@ impl Source {
             Source::Solutions => Some(format!("{}-solutions", chapter.id)),
             Source::Folder(_) => None,
         }
+    }
+
+    /// The `cargo test` that builds only this exercise of a package. A chapter's other checks take minutes to compile.
+    pub(crate) fn test_command(&self, course: &Course, id: &str) -> Option<String> {
+        let package = self.package(course.exercise(id)?.0)?;
+        Some(format!("cargo test -p {package} --no-default-features --features {id}"))
     }
 
     /// The file of an exercise and the folder of its submodules, whether they exist or not.

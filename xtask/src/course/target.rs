@@ -173,6 +173,11 @@ pub(crate) fn is_spelled_out(token: &str) -> bool {
     token.contains("@=")
 }
 
+/// Whether a player can make moves in the run of a token. A run that a search has found is a fixed list of steps.
+pub(crate) fn allows_moves(token: &str) -> bool {
+    !is_spelled_out(token) || token.contains("@=P")
+}
+
 /// What to say about a text that [`of_token`] refuses.
 pub(crate) fn invalid_token(token: &str) -> Failure {
     let token = intake::excerpt(token);
@@ -223,6 +228,12 @@ mod tests {
         let selection = select(&course, &targets).expect("the targets exist");
         let exercises = selection.chapters.iter().flat_map(|part| &part.exercises);
         exercises.flat_map(|one| one.checks.iter().map(|check| format!("{}/{check}", one.exercise.id))).collect()
+    }
+
+    #[test]
+    fn a_run_that_a_search_has_found_allows_no_moves() {
+        assert!(allows_moves("raft/p@1.2.0-4.5f6a7b8c") && allows_moves("raft/p@=P1x9k2cU2bc"));
+        assert!(!allows_moves("raft/p@=d0t1"));
     }
 
     fn refused(target: &str) -> String {

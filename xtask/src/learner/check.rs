@@ -4,8 +4,10 @@ use report::{ChapterResult, ExerciseStatus, Summary};
 use serde::Serialize;
 
 use crate::cli::CheckArgs;
+use crate::course::paths;
 use crate::course::progress::{self, Progress, Score, Sources, Standing};
 use crate::course::project::Project;
+use crate::course::route::Route;
 use crate::course::source::Source;
 use crate::course::stories;
 use crate::course::syllabus::Followed;
@@ -16,8 +18,6 @@ use crate::supervise::grade::{self, Graded, Request, Work};
 use crate::system::meter::Meter;
 use crate::system::stdout;
 use crate::{Context, Exit, Failure, show};
-
-mod paths;
 
 /// What `--json` prints.
 #[derive(Serialize)]
@@ -87,7 +87,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         stdout::print_json(&Json { summary: &summary, score: standing.as_ref().map(|standing| &standing.score) });
     } else {
         let show = |summary: &Summary| match on_a_syllabus {
-            Some((followed, standing)) => show::syllabus::summary(context, &request, summary, standing, followed),
+            Some((followed, standing)) => show::summary_on_a_syllabus(context, &request, summary, standing, followed),
             None => show::summary(context, &request, summary, standing.as_ref()),
         };
         stdout::print(&no_verdict::with_results(context, &summary, &unjudged, standing.as_ref(), show));
@@ -97,7 +97,9 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         && !args.all
     {
         let is_judged = unjudged.without_verdict(&summary).is_empty();
-        return Ok(Exit::passed(is_judged && followed.next(&standing.now).is_none()));
+        return Ok(Exit::passed(
+            is_judged && Route::new(&context.course, Some(followed), &standing.now, &standing.sources).next().is_none(),
+        ));
     }
     Ok(Exit::passed(all_pass(context, &targets, &request.source, &summary)))
 }

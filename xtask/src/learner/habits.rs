@@ -53,11 +53,11 @@ pub fn edited_solutions(context: &Context, request: &Request<'_>) -> Vec<String>
 pub fn hidden_prints(context: &Context, id: &str) -> Option<String> {
     let (chapter, _) = context.course.exercise(id)?;
     let text = Source::Exercises.read(context, &Source::Exercises.unit(&context.root, chapter, id)).ok()?;
-    let package = Source::Exercises.package(chapter)?;
+    let test = Source::Exercises.test_command(&context.course, id)?;
     has_prints(&text).then(|| {
         format!(
             "{id} prints something, but `check` shows prints only for a run that fails. To see them all, run \
-             `cargo test -p {package} {id} -- --nocapture`."
+             `{test} -- --nocapture`."
         )
     })
 }

@@ -6,9 +6,10 @@
 use std::ops::Range;
 
 use crate::cli::HintArgs;
-use crate::course::progress::{self, Progress};
+use crate::course::progress::{self, Progress, Sources};
+use crate::course::route::Route;
 use crate::course::syllabus::Followed;
-use crate::course::{Exercise, Staged, checkout, lookup};
+use crate::course::{Exercise, Staged, checkout, lookup, paths};
 use crate::system::wrap;
 use crate::{Context, Exit, Failure, Paint};
 
@@ -18,11 +19,11 @@ use crate::{Context, Exit, Failure, Paint};
 ///
 /// When there is no such exercise, or none is named and all have passed.
 pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
-    let (progress, note) = Progress::load(&context.root);
     let (followed, syllabus_note) = Followed::or_note(context);
+    let (route, note) = Route::load(context, followed.as_ref());
     let (exercise, stage) = match &args.exercise {
-        Some(target) => lookup::stage(&context.course, target)?,
-        None => (current_exercise(context, followed.as_ref(), &progress)?, None),
+        Some(target) => lookup::stage(&context.course, &paths::name(context, target)?)?,
+        None => (next_exercise(&route)?, None),
     };
     let again = format!("cargo xtask hint {}", stage.map_or_else(|| exercise.id.clone(), Staged::target));
     let (hint, _, notes) = give(context, followed.as_ref(), exercise, stage, &again);
@@ -33,16 +34,9 @@ pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-fn current_exercise<'c>(
-    context: &'c Context,
-    followed: Option<&Followed<'c>>,
-    progress: &Progress,
-) -> Result<&'c Exercise, Failure> {
-    let (exercise, of_what) = match followed {
-        Some(followed) => (followed.next(progress).map(|next| next.task.exercise), " of your syllabus"),
-        None => (progress.current_exercise(&context.course).map(|(_, exercise)| exercise), ""),
-    };
-    exercise.ok_or_else(|| {
+fn next_exercise<'a>(route: &Route<'a>) -> Result<&'a Exercise, Failure> {
+    route.next().map(|next| next.exercise).ok_or_else(|| {
+        let of_what = if route.followed().is_some() { " of your syllabus" } else { "" };
         let advice = "Name the exercise you want a hint for: `cargo xtask list` shows them.";
         Failure::new(format!("Every exercise{of_what} has passed its last check.\n\n{advice}"))
     })
@@ -60,9 +54,11 @@ pub fn give(
     again: &str,
 ) -> (String, Progress, Vec<String>) {
     let mut hint = String::new();
+    let sources = Sources::now(&context.root, &context.course);
     let (progress, notes) = progress::update(&context.root, |progress| {
-        let stage = named.or_else(|| followed?.current_stage(exercise, progress));
-        let stage = stage.or_else(|| progress.stage_to_work_on(exercise)).or_else(|| exercise.staged().last());
+        let last_stage = || followed.and_then(|it| it.stop(&exercise.id)).or_else(|| exercise.staged().last());
+        let stage = named.or_else(|| Route::new(&context.course, followed, progress, &sources).stage(exercise));
+        let stage = stage.or_else(last_stage);
         let series = match stage {
             Some(stage) if named.is_some() => vec![Series::of_stage(stage)],
             Some(stage) => Series::at_hand(stage, progress),

@@ -6,10 +6,10 @@
 use std::fs;
 
 use crate::cli::LessonArgs;
-use crate::course::progress::Progress;
+use crate::course::route::Route;
 use crate::course::source::Source;
 use crate::course::syllabus::Followed;
-use crate::course::{Chapter, Course, Exercise, LESSONS, Staged, checkout, lookup, page, ungraded};
+use crate::course::{Chapter, Course, Exercise, LESSONS, Staged, checkout, lookup, page, paths, ungraded};
 use crate::show::typeset::{expand, include, render, stages};
 use crate::supervise::prepare::Preparer;
 use crate::system::{pager, wrap};
@@ -49,7 +49,8 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     if GUIDES.contains(&args.chapter.as_str()) {
         return guide(context, &args.chapter);
     }
-    let wanted = wanted(&context.course, &args.chapter)?;
+    let target = paths::name(context, &args.chapter)?;
+    let wanted = wanted(&context.course, &target)?;
     let Wanted { chapter, exercise, part } = wanted;
     let name = page(chapter, exercise);
     if chapter.exercises.is_empty() && !context.root.join(LESSONS).join(&name).exists() {
@@ -61,15 +62,15 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     if let Some(section) = missing {
         eprintln!("{LESSONS}/{name} has no section on {section}; this is the whole page.");
     }
-    let progress = Progress::load(&context.root).0;
-    let next = section::next_in(context, followed.as_ref(), chapter, &progress);
+    let (route, _) = Route::load(context, followed.as_ref());
+    let next = section::next_in(&route, chapter);
     let further = match part {
-        Part::OfChapter(_) => section::way_on(context, chapter, next, &progress),
+        Part::OfChapter(_) => section::way_on(context, chapter, next, &route),
         _ if missing.is_some() && exercise.is_none() => way_on(context, None, Wanted { part: Part::Whole, ..wanted }),
         _ => way_on(context, followed.as_ref(), wanted),
     };
     let mut preparer = Preparer::default();
-    if let Some(next) = exercise.or(next).or_else(|| chapter.exercises.iter().find(|it| !progress.passed(&it.id))) {
+    if let Some(next) = exercise.or(next).or_else(|| chapter.exercises.iter().find(|it| !route.passes(&it.id))) {
         preparer.start(context, &next.id);
     }
     pager::show(&format!("{}\n\n{further}\n", text.trim_end()));

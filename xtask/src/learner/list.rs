@@ -8,7 +8,9 @@ use std::path::Path;
 use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
-use crate::course::progress::{self, Progress, Score, Sources, source_folder};
+use crate::course::lookup::Pair;
+use crate::course::progress::{self, Progress, Sources, source_folder};
+use crate::course::route::Route;
 use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Course, Exercise, Staged, stub, unwritten};
 use crate::system::{files, wrap};
@@ -74,44 +76,50 @@ const PIPE_COLUMNS: usize = 120;
 /// When there is no such state.
 pub fn run(context: &Context, args: &ListArgs) -> Result<Exit, Failure> {
     let state = args.state.as_deref().map(State::parse).transpose()?;
-    let (progress, note) = Progress::load(&context.root);
     let (followed, syllabus_note) = Followed::or_note(context);
+    let (route, note) = Route::load(context, followed.as_ref());
     for note in note.into_iter().chain(syllabus_note) {
         eprintln!("{}", context.paint.fault(&note));
     }
-    match followed.filter(|_| state.is_none() && !args.all) {
-        Some(followed) => print!("{}", of_syllabus(context, &followed, &progress)),
-        None => print!("{}", page(context, &progress, state)),
+    if state.is_some() || args.all {
+        print!("{}", page(context, &route, state));
+    } else {
+        print!("{}", of_route(context, &route));
     }
     Ok(Exit::Ok)
 }
 
-/// The whole list, as a page. Used by `watch` too.
+/// The whole list, as a page.
 pub fn all(context: &Context, progress: &Progress) -> String {
-    page(context, progress, None)
+    of_route(context, &Route::new(&context.course, None, progress, &Sources::now(&context.root, &context.course)))
 }
 
-/// The list of a syllabus, as a page. Used by `watch` too.
+/// The list of a syllabus, as a page.
 pub fn of_syllabus(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
-    let rows = syllabus::rows(context, followed, progress);
+    let sources = Sources::now(&context.root, &context.course);
+    of_route(context, &Route::new(&context.course, Some(followed), progress, &sources))
+}
+
+/// The list of the learner's syllabus, or else of the whole course.
+pub(crate) fn of_route<'a>(context: &'a Context, route: &Route<'a>) -> String {
+    let Some(followed) = route.followed() else { return page(context, route, None) };
+    let rows = syllabus::rows(context, followed, route);
     let table = table(&rows, context.paint.is_colour(), context.paint.columns().unwrap_or(PIPE_COLUMNS));
-    let score = Score::of(&context.course, progress, &Sources::now(&context.root, &context.course));
-    let bar = progress::bar(score.chapters_passed, context.course.chapters.len());
-    let how_far = show::syllabus::how_far(followed, progress);
-    let taken = taken(context, progress);
+    let bar = progress::bar(route.chapters_passed(), context.course.chapters.len());
+    let how_far = show::syllabus::how_far(followed, route.progress());
+    let taken = taken(context, route.progress());
     format!("{table}\n\n{taken}{how_far}\n\nThe whole course: cargo xtask list --all\n{bar}\n")
 }
 
-fn page(context: &Context, progress: &Progress, only: Option<State>) -> String {
-    let score = Score::of(&context.course, progress, &Sources::now(&context.root, &context.course));
-    let rows = rows(&context.root, &context.course, progress, &score, only);
-    let bar = progress::bar(score.chapters_passed, context.course.chapters.len());
+fn page<'a>(context: &'a Context, route: &Route<'a>, only: Option<State>) -> String {
+    let rows = rows(&context.root, &context.course, route, only);
+    let bar = progress::bar(route.chapters_passed(), context.course.chapters.len());
     match only {
         Some(state) if rows.is_empty() => format!("Nothing is {}.\n\n{bar}\n", spoken(state)),
         _ => format!(
             "{}\n\n{}{bar}\n",
             table(&rows, context.paint.is_colour(), context.paint.columns().unwrap_or(PIPE_COLUMNS)),
-            taken(context, progress)
+            taken(context, route.progress())
         ),
     }
 }
@@ -161,28 +169,28 @@ enum Look {
     State(State),
 }
 
-fn rows(root: &Path, course: &Course, progress: &Progress, score: &Score, only: Option<State>) -> Vec<Row> {
+fn rows<'a>(root: &Path, course: &'a Course, route: &Route<'a>, only: Option<State>) -> Vec<Row> {
     let now_s = files::now_s();
     let mut rows = Vec::new();
-    let at_hand = progress.current_exercise(course).map(|(_, exercise)| &exercise.id);
+    let at_hand = route.next().map(|next| &next.exercise.id);
     for chapter in &course.chapters {
         let of_chapter: Vec<Row> = chapter
             .exercises
             .iter()
-            .map(|exercise| (exercise, State::of(root, chapter, exercise, progress)))
+            .map(|exercise| (exercise, State::of(root, chapter, exercise, route.progress())))
             .filter(|(_, state)| only.is_none_or(|only| only == *state))
             .flat_map(|(exercise, state)| {
                 let is_at_work = matches!(state, State::Of(ExerciseStatus::Failed | ExerciseStatus::DoesNotCompile));
                 let stages =
                     exercise.staged().filter(move |_| only.is_none() && (is_at_work || at_hand == Some(&exercise.id)));
-                [row(root, course, (chapter, exercise), state, progress, now_s)]
+                [row(root, (chapter, exercise), state, route, now_s)]
                     .into_iter()
-                    .chain(stages.map(|it| stage_row(it, progress)))
+                    .chain(stages.map(|it| stage_row(it, route)))
             })
             .collect();
         let unwritten = chapter.exercises.is_empty();
         if only.is_none() || !of_chapter.is_empty() || (unwritten && only == Some(State::NotWritten)) {
-            rows.push(heading(chapter, score));
+            rows.push(heading(chapter, route));
         }
         rows.extend(of_chapter);
     }
@@ -190,13 +198,12 @@ fn rows(root: &Path, course: &Course, progress: &Progress, score: &Score, only: 
 }
 
 /// The row of a chapter. It counts what `check` counts: the required exercises.
-fn heading(chapter: &Chapter, score: &Score) -> Row {
-    let needed = chapter.needed(|id| score.exercise_passes(id));
-    let passed = needed.iter().filter(|exercise| score.exercise_passes(&exercise.id)).count();
-    let required = needed.len();
+fn heading(chapter: &Chapter, route: &Route<'_>) -> Row {
+    let required = route.required(chapter).len();
+    let passed = required - route.to_do(chapter).len();
     let (state, look) = match chapter.exercises.len() {
         0 => (spoken(State::NotWritten), Look::State(State::NotWritten)),
-        _ if score.chapter_passes(chapter) => ("passed".to_owned(), Look::Heading),
+        _ if route.chapter_passes(chapter) => ("passed".to_owned(), Look::Heading),
         all if all == required => (format!("{passed} of {required} passed"), Look::Heading),
         _ => (format!("{passed} of {required} required passed"), Look::Heading),
     };
@@ -207,16 +214,10 @@ fn text(root: &Path, chapter: &Chapter, exercise: &Exercise) -> Option<String> {
     intake::read(&source_folder(root, chapter).join(format!("{}.rs", exercise.id)), crate::course::source::LIMIT).ok()
 }
 
-fn row(
-    root: &Path,
-    course: &Course,
-    (chapter, exercise): (&Chapter, &Exercise),
-    state: State,
-    progress: &Progress,
-    now_s: u64,
-) -> Row {
-    let last = progress.entry(&exercise.id).last;
-    let has_changed = last.as_ref().is_some_and(|last| last.source != Sources::one(root, course, &exercise.id));
+fn row<'a>(root: &Path, (chapter, exercise): Pair<'a>, state: State, route: &Route<'a>, now_s: u64) -> Row {
+    let last = route.progress().entry(&exercise.id).last;
+    // A stub that has been checked is not edited in the route's sense, but it may have changed too.
+    let has_changed = route.is_edited(&exercise.id) || last.is_some() && state == State::NotChecked;
     let checked = match &last {
         None => "never".to_owned(),
         Some(_) if has_changed => "changed since".to_owned(),
@@ -224,14 +225,17 @@ fn row(
     };
     let missing = text(root, chapter, exercise).map_or(0, |text| unwritten::count(&text));
     let has_passed = state == State::Of(ExerciseStatus::Passed);
-    let remark = match (exercise.warm_up, exercise.further) {
+    let remark = match (exercise.warm_up, !route.is_required((chapter, exercise))) {
         (true, true) if !has_passed => ", a warm-up",
         (_, true) if !has_passed => ", optional",
         _ => "",
     };
-    let state_in_words = match (state, progress.stage_to_work_on(exercise)) {
+    let state_in_words = match (state, route.stage(exercise)) {
         (State::Of(ExerciseStatus::Failed), Some(stage)) => {
             format!("stage {} of {}", stage.number, exercise.stages.len())
+        }
+        (State::Of(ExerciseStatus::Failed), None) if route.is_done(&exercise.id) => {
+            "passed for the syllabus".to_owned()
         }
         (State::Of(ExerciseStatus::Failed), None) if missing > 0 => {
             format!("{}, {missing} todo!() left", spoken(state))
@@ -241,7 +245,7 @@ fn row(
     Row {
         id: format!("  {}", exercise.id),
         title: exercise.title.clone(),
-        keeps_title: progress.current_exercise(course).is_some_and(|(at_hand, _)| at_hand.id == chapter.id),
+        keeps_title: route.next().is_some_and(|next| next.chapter.id == chapter.id),
         state: state_in_words,
         remark,
         points: format!("{}/{}", last.map_or(0, |last| last.points.earned), exercise.points()),
@@ -252,12 +256,13 @@ fn row(
 }
 
 /// The row of a stage, below that of an exercise that the learner is at.
-fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
+fn stage_row<'a>(stage: Staged<'a>, route: &Route<'a>) -> Row {
+    let progress = route.progress();
     let progress::Entry { promises, taken, .. } = progress.entry(&stage.exercise.id);
     let kept =
         stage.checks().filter(|check| promises.get(&check.name).is_some_and(|it| it.status == CheckStatus::Holds));
     let earned: u32 = kept.map(|check| check.points).sum();
-    let (state, look) = match progress.stage_to_work_on(stage.exercise) {
+    let (state, look) = match route.stage(stage.exercise) {
         Some(at_hand) if at_hand.number == stage.number => ("at hand", State::NotChecked),
         _ if earned == stage.points() => ("passed", State::Of(ExerciseStatus::Passed)),
         _ if progress.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number) => {
@@ -290,8 +295,9 @@ mod tests {
     fn listed(scratch: &Scratch, state: Option<&str>) -> String {
         let (progress, _) = Progress::load(&scratch.0);
         let only = state.map(|name| State::parse(name).unwrap());
-        let score = Score::of(&course(), &progress, &Sources::now(&scratch.0, &course()));
-        let rows = rows(&scratch.0, &course(), &progress, &score, only);
+        let course = course();
+        let route = Route::new(&course, None, &progress, &Sources::now(&scratch.0, &course));
+        let rows = rows(&scratch.0, &course, &route, only);
         if rows.is_empty() { String::new() } else { table(&rows, false, 80) }
     }
 
@@ -307,11 +313,9 @@ mod tests {
     #[test]
     fn an_exercise_that_one_is_at_shows_its_stages() {
         let progress = stopped_at_the_second_stage(Progress::default());
-        let listed = table(
-            &rows(&Scratch::new("list-stages").0, &staged_course(), &progress, &Score::default(), None),
-            false,
-            120,
-        );
+        let course = staged_course();
+        let route = Route::new(&course, None, &progress, &Sources::default());
+        let listed = table(&rows(&Scratch::new("list-stages").0, &course, &route, None), false, 120);
         let lines: Vec<String> =
             listed.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
         assert!(lines[2].starts_with("first First stage 2 of 3 2/7"), "{listed}");
@@ -332,7 +336,10 @@ mod tests {
         let context = Context { root: scratch.0.clone(), course: staged_course(), paint: crate::Paint::plain() };
         let choice = crate::course::syllabus::choice::Choice { name: Some("term".to_owned()), week: None };
         let followed = Followed::of(&context, &choice).unwrap().unwrap();
-        let last_state = |progress| syllabus::rows(&context, &followed, &progress).pop().unwrap().state;
+        let last_state = |progress| {
+            let route = Route::new(&context.course, Some(&followed), &progress, &Sources::default());
+            syllabus::rows(&context, &followed, &route).pop().unwrap().state
+        };
         assert_eq!(last_state(Progress::default()), "not started");
         assert_eq!(last_state(stopped_at_the_second_stage(Progress::default())), "not checked");
     }
@@ -357,8 +364,8 @@ mod tests {
         let state = |further: usize| {
             let mut course = course();
             course.chapters[0].exercises[further].further = true;
-            let score = Score::of(&course, &Progress::load(&scratch.0).0, &Sources::now(&scratch.0, &course));
-            heading(&course.chapters[0], &score).state
+            let route = Route::new(&course, None, &Progress::load(&scratch.0).0, &Sources::now(&scratch.0, &course));
+            heading(&course.chapters[0], &route).state
         };
         assert_eq!([state(0), state(1)], ["0 of 1 required passed", "passed"]);
     }

@@ -96,9 +96,10 @@ fn print_test(
     stdout::print(&format!("\n{test}"));
     let (chapter, _) = context.course.exercise(&result.id).expect("the result is of an exercise of the course");
     let promise = result.checks.first().map_or("", |check| &check.name);
+    let test = Source::Exercises.test_command(&context.course, &result.id).expect("a chapter has a package");
     eprintln!(
-        "\nPut this at the end of exercises/{}/src/{}.rs, and run it with\n  cargo test -p {}-exercises --lib {promise}",
-        chapter.dir, result.id, chapter.id
+        "\nPut this at the end of exercises/{}/src/{}.rs, and run it with\n  {test} --lib {promise}",
+        chapter.dir, result.id
     );
     Ok(Exit::Ok)
 }

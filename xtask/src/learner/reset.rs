@@ -3,7 +3,6 @@
 //! Starting over is a normal step of learning, so it must never cost anything: whatever was in the file, even bytes
 //! that are not text, is kept beside the progress before the stub is written.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -49,11 +48,7 @@ pub fn restore_stub(context: &Context, chapter: &Chapter, exercise: &Exercise) -
             .collect(),
     };
     if Progress::load(&context.root).0.entry(&exercise.id) != progress::Entry::default() {
-        let start_over = |progress: &mut Progress| {
-            progress.set_taken(&exercise.id, BTreeSet::new());
-            progress.start_over(exercise);
-        };
-        told.extend(progress::update(&context.root, start_over).1);
+        told.extend(progress::update(&context.root, |progress| progress.reset(exercise)).1);
     }
     let extra: Vec<String> = progress::files_of(&folder, &exercise.id)
         .iter()

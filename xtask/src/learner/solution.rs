@@ -8,9 +8,10 @@ use report::Style;
 
 use crate::cli::SolutionArgs;
 use crate::course::checkout::relative;
-use crate::course::progress::{Progress, fingerprint, source_folder};
+use crate::course::progress::{fingerprint, source_folder};
+use crate::course::route::Route;
 use crate::course::syllabus::Followed;
-use crate::course::{Chapter, Exercise, Staged, lookup};
+use crate::course::{Chapter, Exercise, Staged, lookup, paths};
 use crate::learner::stage_code::{self, StageCode};
 use crate::system::{pager, stdout, wrap};
 use crate::{Context, Exit, Failure, Paint};
@@ -24,7 +25,7 @@ const BESIDE_COLUMNS: usize = 120;
 ///
 /// When there is no such exercise, or its reference can't be read.
 pub fn run(context: &Context, args: &SolutionArgs) -> Result<Exit, Failure> {
-    let (exercise, stage) = lookup::stage(&context.course, &args.exercise)?;
+    let (exercise, stage) = lookup::stage(&context.course, &paths::name(context, &args.exercise)?)?;
     let (chapter, _) = lookup::exercise(&context.course, &exercise.id)?;
     exercise.need_a_file("cargo xtask solution")?;
     if !args.anyway
@@ -50,27 +51,22 @@ fn withheld(
     takes: bool,
 ) -> Option<String> {
     let id = &exercise.id;
-    let (progress, _) = Progress::load(&context.root);
-    let entry = progress.entry(id);
+    let followed = Followed::load(context).ok().flatten();
+    let (route, _) = Route::load(context, followed.as_ref());
+    let entry = route.progress().entry(id);
     let source = fingerprint(&source_folder(&context.root, chapter), id);
     let checks = || stage.into_iter().flat_map(Staged::checks_up_to);
     let is_stage_unchanged =
         checks().all(|check| entry.promises.get(&check.name).is_some_and(|it| it.source == source));
-    let unchanged =
-        entry.last.as_ref().is_some_and(|last| last.source == source) || stage.is_some() && is_stage_unchanged;
-    let followed = Followed::load(context).ok().flatten();
+    let unchanged = entry.last.is_some() && !route.is_edited(id) || stage.is_some() && is_stage_unchanged;
     let passes = match stage {
-        Some(stage) => progress.passed_up_to(stage),
-        None => progress.passed(id) || followed.as_ref().is_some_and(|it| it.is_done(id, &progress)),
+        Some(stage) => route.progress().passed_up_to(stage),
+        None => route.is_done(id),
     };
     let target = stage.map_or_else(|| id.clone(), Staged::target);
     let (verb, flag) = if takes { ("take", " --take") } else { ("read", "") };
     let anyway = format!("cargo xtask solution {target} --anyway{flag}");
-    let at_hand = match &followed {
-        Some(followed) => followed.current_stage(exercise, &progress),
-        None => progress.stage_to_work_on(exercise),
-    };
-    let at_hand = at_hand.filter(|it| stage.is_none() && it.next().is_some());
+    let at_hand = route.stage(exercise).filter(|it| stage.is_none() && it.next().is_some());
     let only_stage =
         at_hand.map(|it| format!("\nOnly up to your stage: cargo xtask solution {} --anyway{flag}", it.target()));
     match (passes, unchanged) {

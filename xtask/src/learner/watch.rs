@@ -19,7 +19,9 @@ use report::{ExerciseResult, ExerciseStatus, Summary};
 
 use crate::build::compile;
 use crate::cli::WatchArgs;
-use crate::course::progress::{self, Progress, Score, Sources, Standing};
+use crate::course::paths;
+use crate::course::progress::{self, Progress, Sources, Standing};
+use crate::course::route::Route;
 use crate::course::source::Source;
 use crate::course::syllabus::{Followed, Guide};
 use crate::course::{Chapter, Exercise, checkout, lookup, stories, target};
@@ -79,7 +81,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
     let (progress, note) = Progress::load(&context.root);
     let (followed, syllabus_note) = Followed::or_note(context);
     let named = args.exercise.as_deref();
-    let model = model(context, &progress, named.or_else(|| syllabus::first_exercise(followed.as_ref()?, &progress)))?;
+    let sources = Sources::now(&context.root, &context.course);
+    let model = model(context, &Route::new(&context.course, followed.as_ref(), &progress, &sources), named)?;
     let refused = |error: std::io::Error| Failure::new(format!("The terminal can't be used for `watch`: {error}."));
     let raw_mode = terminal::RawMode::take().map_err(refused)?;
     interrupt::before_exit(terminal::restore);
@@ -93,7 +96,6 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         }
         let _ = keys.send(Message::TerminalGone);
     });
-    let sources = Sources::now(&context.root, &context.course);
     let mut watch = Watch {
         context: Arc::new(context.clone()),
         followed,
@@ -101,7 +103,7 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         reader: Reader::default(),
         named_stage: named.filter(|target| target.contains('/')).map(str::to_owned),
         model,
-        chapters_passed: Score::of(&context.course, &progress, &sources).chapters_passed,
+        recorded_sources: sources.clone(),
         progress,
         terminal: raw_mode,
         sender,
@@ -130,22 +132,17 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
     last.map(|()| Exit::Ok)
 }
 
-fn model(context: &Context, progress: &Progress, chosen: Option<&str>) -> Result<Model, Failure> {
+fn model(context: &Context, route: &Route<'_>, named: Option<&str>) -> Result<Model, Failure> {
     let all = || context.course.chapters.iter().flat_map(|chapter| &chapter.exercises);
-    let exercises: Vec<(String, bool)> = all().map(|e| (e.id.clone(), progress.passed(&e.id))).collect();
-    let at = match chosen {
-        Some(target) => lookup::stage(&context.course, target)?.0.id.as_str(),
-        None => match (progress.current_exercise(&context.course), all().next()) {
-            (Some((_, exercise)), _) | (None, Some(exercise)) => exercise.id.as_str(),
-            (None, None) => {
-                return Err(Failure::new("This course has no exercises yet, so there is nothing to watch."));
-            }
-        },
+    let exercises: Vec<(String, bool)> = all().map(|it| (it.id.clone(), route.passes(&it.id))).collect();
+    let last_task = || route.followed()?.previous(route.progress()).map(|position| position.task.exercise);
+    let first = match named {
+        Some(target) => Some(lookup::stage(&context.course, &paths::name(context, target)?)?.0),
+        None => route.next().map(|next| next.exercise).or_else(last_task).or_else(|| all().next()),
     };
-    let index = exercises.iter().position(|(id, _)| id == at).expect("an exercise of the course is in its list");
-    let is_needed = |exercise: &Exercise| context.course.chapters.iter().any(|it| progress.needs(it, exercise));
-    let optional = all().enumerate().filter(|(_, exercise)| !is_needed(exercise)).map(|(index, _)| index).collect();
-    Ok(Model::new(exercises, index, chosen.is_some()).with_optional(optional))
+    let first = first.ok_or_else(|| Failure::new("This course has no exercises yet, so there is nothing to watch."))?;
+    let index = all().position(|it| it.id == first.id).expect("an exercise of the course is in its list");
+    Ok(Model::new(exercises, index, named.is_some() || route.followed().is_some()))
 }
 
 fn saves(context: &Context) -> Saves {
@@ -163,8 +160,8 @@ struct Watch<'c> {
     named_stage: Option<String>,
     model: Model,
     progress: Progress,
-    /// The score as of the last result, so that it does not dip while a save is checked.
-    chapters_passed: usize,
+    /// The sources as of the last result, so that the score does not dip while a save is checked.
+    recorded_sources: Sources,
     terminal: terminal::RawMode,
     sender: Sender<Message>,
     saves: Saves,
@@ -355,9 +352,9 @@ impl Watch<'_> {
         let summary = unjudged.for_record(self.for_record(summary));
         let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, &summary);
         self.progress = standing.now.clone();
+        self.recorded_sources = standing.sources.clone();
         self.leave_first_stage();
         self.lead();
-        self.chapters_passed = standing.score.chapters_passed;
         self.warn(notes);
         standing
     }
@@ -369,6 +366,10 @@ impl Watch<'_> {
 
     fn notes_text(&self) -> String {
         self.notes.iter().map(|note| format!("{note}\n\n")).collect()
+    }
+
+    fn route(&self) -> Route<'_> {
+        Route::new(&self.context.course, self.followed.as_ref(), &self.progress, &self.recorded_sources)
     }
 
     fn pair(&self) -> (&Chapter, &Exercise) {
@@ -388,6 +389,7 @@ impl Watch<'_> {
         let (chapter, exercise) = self.pair();
         let told = reset::restore_stub(&self.context, chapter, exercise);
         self.warn([told.map_or_else(|failure| failure.to_string(), |told| told.join("\n"))]);
+        self.progress = Progress::load(&self.context.root).0;
     }
 
     fn scroll(&mut self, scroll: Scroll) {
@@ -407,12 +409,7 @@ impl Watch<'_> {
         let Shown { points, status, body, next, .. } = self.open_page(size.columns).unwrap_or_else(|| self.content());
         let course = &self.context.course;
         let (chapter, exercise) = self.pair();
-        let bar = match &self.followed {
-            Some(followed) => show::bar::of_syllabus(followed, &self.progress),
-            None => {
-                show::bar::of_course((chapter, exercise), &self.progress, self.chapters_passed, course.chapters.len())
-            }
-        };
+        let bar = show::bar::of_route(course, &self.route(), (chapter, exercise));
         let mut screen = Screen {
             title: &self.result.title.clone().unwrap_or_else(|| format!("{}: {}", exercise.id, exercise.title)),
             points: &points,

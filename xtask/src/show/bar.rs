@@ -3,22 +3,34 @@
 use super::syllabus::week_of;
 use crate::course::lookup::Pair;
 use crate::course::progress::Progress;
+use crate::course::route::Route;
 use crate::course::syllabus::Followed;
-use crate::course::{Exercise, Staged};
+use crate::course::{Course, Exercise, Staged};
 
-/// `ch01 [#####---------] 0 of 10 chapters`. An exercise that its chapter does not need has a bar of its own stages.
-pub fn of_course(
+#[doc(hidden)]
+pub use crate::compat::below_show::bar_of_course as of_course;
+
+/// The bar of the learner's syllabus, or else `ch01 [#####---------] 0 of 10 chapters`. An exercise that its chapter does
+/// not need has a bar of its own stages.
+pub(crate) fn of_route(course: &Course, route: &Route<'_>, (chapter, exercise): Pair<'_>) -> String {
+    if let Some(followed) = route.followed() {
+        return of_syllabus(followed, route.progress());
+    }
+    let required = route.is_required((chapter, exercise)).then(|| route.required(chapter));
+    of_chapter((chapter, exercise), required, route.progress(), [route.chapters_passed(), course.chapters.len()])
+}
+
+/// `required` is none for an optional exercise.
+pub(crate) fn of_chapter(
     (chapter, exercise): Pair<'_>,
+    required: Option<Vec<&Exercise>>,
     progress: &Progress,
-    chapters_passed: usize,
-    chapters: usize,
+    [passed, chapters]: [usize; 2],
 ) -> String {
-    let (label, exercises) = match progress.needs(chapter, exercise) {
-        true => (format!("{} ", chapter.id), chapter.needed(|id| progress.passed(id))),
-        false => (String::new(), vec![exercise]),
-    };
+    let label = if required.is_some() { format!("{} ", chapter.id) } else { String::new() };
+    let exercises = required.unwrap_or_else(|| vec![exercise]);
     let places: String = exercises.iter().map(|it| places(it, it.staged(), progress)).collect();
-    format!("{label}[{places}] {chapters_passed} of {chapters} chapters")
+    format!("{label}[{places}] {passed} of {chapters} chapters")
 }
 
 /// `[##--] step 2 of 6`, with the stages of the current week, or of the last one if all are done.
@@ -42,7 +54,7 @@ mod tests {
 
     use super::*;
     use crate::Context;
-    use crate::course::progress::SCHEMA;
+    use crate::course::progress::{SCHEMA, Sources};
 
     #[test]
     fn the_bar_of_a_chapter_moves_with_every_stage() {
@@ -52,9 +64,10 @@ mod tests {
             let holds = stage.checks_up_to().map(|it| (it.name.clone(), json!({ "status": "holds", "source": "" })));
             let kept =
                 json!({ "schema": SCHEMA, "exercises": { "lamport_clock": { "promises": Map::from_iter(holds) } } });
-            let bar = of_course(pair, &serde_json::from_value(kept).unwrap(), 1, 10);
+            let route = Route::new(&course, None, &serde_json::from_value(kept).unwrap(), &Sources::default());
+            let bar = of_route(&course, &route, pair);
             assert!(bar.starts_with(&format!("ch02 [{}-", "#".repeat(count))), "{bar}");
-            assert!(bar.ends_with("-] 1 of 10 chapters"), "{bar}");
+            assert!(bar.ends_with("-] 0 of 10 chapters"), "{bar}");
         }
     }
 }

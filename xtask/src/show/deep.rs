@@ -1,6 +1,9 @@
 //! What a learner is told about the deep check of an exercise that passes.
 
-use super::{Body, failed_check, story_of, wrapped};
+use super::Body;
+use super::failure::failed_check;
+use super::layout::wrapped;
+use super::story::Story;
 use crate::supervise::grade::blame;
 use crate::supervise::grade::deep::{Bug, Coverage, MAX_MINUTES};
 use crate::{Context, Paint};
@@ -56,7 +59,7 @@ pub fn bug(context: &Context, id: &str, bug: &Bug) -> Body {
         blame::name_both_layers(layers, &mut check);
     }
     let notes = bug.notes.iter().map(String::as_str).chain([MEANING]);
-    story_of(context, id, &check, notes).body().below(&failed_check(context.paint, id, &check))
+    Story::of(context, id, &check, notes).body().below(&failed_check(context.paint, id, &check))
 }
 
 #[cfg(test)]

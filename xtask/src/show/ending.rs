@@ -3,10 +3,12 @@
 use report::text::join_words;
 
 use super::guide;
-use super::wrapped;
+use super::layout::wrapped;
 use crate::Context;
 use crate::course::Exercise;
 use crate::course::progress::Progress;
+use crate::course::project::LESSON_COMMAND;
+use crate::course::route::Route;
 use crate::course::syllabus::Guide;
 use crate::system::wrap;
 
@@ -26,6 +28,17 @@ pub fn completed(context: &Context, guide: &Guide, progress: &Progress) -> Strin
         text += &format!("You have built:\n{built}\n");
     }
     text + &guide::ending(context, guide)
+}
+
+/// Where a learner whose chapters all pass can go from there, and an empty line.
+pub(crate) fn way_on(context: &Context, route: &Route<'_>) -> String {
+    finale(context, route.progress()) + &own_system(context) + "\n"
+}
+
+/// The lines that end the course and every syllabus.
+pub(super) fn own_system(context: &Context) -> String {
+    let [lesson, project] = [LESSON_COMMAND, "cargo xtask project my_protocol"].map(|it| context.paint.strong(it));
+    format!("To test a system of your own, read:  {lesson}\nand start it with:                   {project}\n")
 }
 
 /// What is left of the finale and its size, and an empty line; nothing once it is done.

@@ -1,149 +1,157 @@
-//! The way on: the one next thing to do, and how far the chapter is.
+//! The next step after a run, for a learner who follows no syllabus, and the lines that name a step.
 
-use report::{ExerciseResult, ExerciseStatus, Summary};
+use report::{ExerciseResult, ExerciseStatus};
 
 use super::guide::{self, Pointer};
+use super::plan::{Learner, Run, is_begun};
 use super::{StageView, deep, ending, ungraded};
 use crate::Context;
-use crate::course::progress::{Progress, Standing};
-use crate::course::project::LESSON_COMMAND;
+use crate::course::lookup::Pair;
+use crate::course::progress::Progress;
+use crate::course::route::{Next, Reason, Route};
 use crate::course::source::Source;
 use crate::course::syllabus::{self, Guide, Reading};
 use crate::course::{Chapter, Exercise, Staged};
-use crate::supervise::grade::Request;
 
-/// The exercise of a run that a person should look at: the first that is begun and doesn't pass, or else the one to
-/// begin. The learner's chapter at hand comes before the others. A warm-up that was left for other work is not it.
-pub(super) fn focus<'s>(
-    context: &Context,
-    request: &Request<'_>,
-    summary: &'s Summary,
-    standing: Option<&Standing>,
-) -> Option<&'s ExerciseResult> {
-    if summary.exercises().count() == 1 {
-        return summary.exercises().next();
-    }
-    let course = &context.course;
-    let all = || summary.exercises().filter_map(|result| Some((result, course.exercise(&result.id)?)));
-    let current = standing.and_then(|standing| standing.now.current_exercise(course)).map(|(_, it)| &it.id);
-    let at_hand = standing.and_then(|standing| standing.now.chapter_at_hand(course)).map(|chapter| &chapter.id);
-    let are_warm_ups_due = all().all(|(result, (_, it))| {
-        it.is_optional_warm_up() || (standing.is_none() && result.status == ExerciseStatus::NotStarted)
-    });
-    let is_due = |it: &Exercise| !it.is_optional_warm_up() || are_warm_ups_due || current == Some(&it.id);
-    let open = all().filter(|(result, (_, it))| result.status != ExerciseStatus::Passed && is_due(it));
-    let (first, _) = open.min_by_key(|(result, (chapter, it))| {
-        let is_current_warm_up = it.warm_up && current == Some(&it.id);
-        let is_stub = result.status == ExerciseStatus::NotStarted;
-        let is_needed = standing.map_or(!it.further, |standing| standing.now.needs(chapter, it));
-        (!is_current_warm_up, at_hand != Some(&chapter.id), is_stub, !is_needed && !it.is_optional_warm_up())
-    })?;
-    (first.status != ExerciseStatus::NotStarted || standing.is_some() || request.selection.explicit).then_some(first)
+/// What stands between the results and the score.
+pub(super) struct Outlook<'a> {
+    guide: Guide,
+    /// The exercise whose deep check is suggested.
+    deep_check: Option<&'a str>,
+    /// The exercises whose pass is worth a word.
+    solved: Vec<&'a Exercise>,
+    /// The chapter that has just passed.
+    passed_chapter: Option<&'a Chapter>,
+    ending: Ending,
+    step: Option<Step<'a>>,
+    /// The chapter whose required exercises are counted.
+    counted_chapter: Option<&'a Chapter>,
 }
 
-/// What stands above the score.
-pub(super) fn lines(
-    context: &Context,
-    request: &Request<'_>,
-    summary: &Summary,
-    focus: Option<&ExerciseResult>,
-    standing: Option<&Standing>,
-) -> String {
-    let Some(standing) = standing else { return String::new() };
-    let guide = Guide::of_course(context);
-    let view = focus.and_then(|result| StageView::of(context, result, Some(standing)));
-    let open = focus.filter(|result| result.status != ExerciseStatus::Passed || view.is_some());
-    let passed = passed_chapter(context, request, summary, open, standing).filter(|_| guide.has_chapters());
-    let mut told = ungraded::text(context.paint, &standing.ungraded);
-    told += &solved(context, &guide, summary, |id| open.is_none() || !standing.earlier.passed(id));
-    told.extend(passed.map(|it| guide::after_chapter(context, &guide, it, &standing.now, Pointer::Command)));
-    let open = open.and_then(|result| Some((result, context.course.exercise(&result.id)?)));
-    // An optional exercise that is not begun is the next one only if it was asked for. Otherwise the route goes on.
-    let open = open.filter(|(result, (chapter, it))| {
-        let is_wanted = passed.is_none() && (request.selection.explicit || it.is_optional_warm_up());
-        is_wanted || standing.now.needs(chapter, it) || result.status != ExerciseStatus::NotStarted
-    });
-    let course = &context.course;
-    let is_whole_course = open.is_none() && !request.selection.explicit;
-    let is_the_end = standing.now.has_completed(course) && (is_whole_course || !standing.earlier.has_completed(course));
-    if is_the_end {
-        told += &ending::completed(context, &guide, &standing.now);
+/// How much of the course's ending is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ending {
+    Nothing,
+    /// Only where the course leads from there.
+    WayOn,
+    Whole,
+}
+
+enum Step<'a> {
+    /// The learner has not begun anything.
+    Welcome(Pair<'a>),
+    /// They go on with an exercise of this run.
+    GoOn(Pair<'a>, &'a ExerciseResult, Option<StageView<'a>>),
+    /// They go to the next exercise of their route.
+    Follow(Next<'a>),
+}
+
+impl<'a> Outlook<'a> {
+    pub fn of(run: &Run<'a>, learner: &Learner<'a>, focus: Option<&'a ExerciseResult>) -> Self {
+        let Run { context, request, summary, .. } = *run;
+        let Learner { before, now, .. } = learner;
+        let course = &context.course;
+        let guide = Guide::of_course(context);
+        let view = focus.and_then(|result| run.stage_view(result));
+        let open = focus.filter(|result| result.status != ExerciseStatus::Passed || view.is_some());
+        let passed_chapter = if guide.has_chapters() { passed_chapter(run, learner, open) } else { None };
+        let is_news = |result: &&ExerciseResult| open.is_none() || !before.progress().passed(&result.id);
+        let solved = summary.exercises().filter(|result| result.status == ExerciseStatus::Passed).filter(is_news);
+        let solved = solved.filter_map(|result| Some(course.exercise(&result.id)?.1)).collect();
+        let is_explicit = request.selection.explicit;
+        let step = match open.and_then(|result| Some((course.exercise(&result.id)?, result))) {
+            Some((pair, _)) if !is_explicit && !summary.exercises().any(is_begun) => Some(Step::Welcome(pair)),
+            Some((pair, result)) if is_begun(result) => Some(Step::GoOn(pair, result, view)),
+            // A stub that is not on the route is the next step only if it was asked for.
+            Some((pair, result)) if is_explicit && (passed_chapter.is_none() || now.is_required(pair)) => {
+                Some(Step::GoOn(pair, result, view))
+            }
+            _ => now.next().map(Step::Follow),
+        };
+        let is_at_work = matches!(step, Some(Step::GoOn(..)));
+        let ending = match (now.is_complete(), before.is_complete()) {
+            (false, _) => Ending::Nothing,
+            (true, false) => Ending::Whole,
+            (true, true) if is_at_work && is_explicit => Ending::Nothing,
+            (true, true) if is_at_work || is_explicit => Ending::WayOn,
+            (true, true) => Ending::Whole,
+        };
+        let counted_chapter = match &summary.chapters[..] {
+            _ if ending == Ending::Whole => None,
+            [only] => course.chapter(&only.id),
+            _ => focus.and_then(|it| Some(course.exercise(&it.id)?.0)).or(now.next().map(|next| next.chapter)),
+        };
+        let deep_check = exercise_for_a_deep_check(run, before);
+        Outlook { guide, deep_check, solved, passed_chapter, ending, step, counted_chapter }
     }
-    // The line of the stage takes the place of that of the chapter.
-    let has_status = view.is_some() && open.is_some_and(|(result, _)| result.status != ExerciseStatus::NotStarted);
-    let is_new = summary.exercises().all(|it| it.status == ExerciseStatus::NotStarted) && !request.selection.explicit;
-    let step = match open {
-        Some((_, (chapter, exercise))) if is_new => welcome(context, &guide, chapter, exercise),
-        // The learner may have entered the chapter with this very check.
-        Some((result, (chapter, it))) => {
-            told + &advice(context, result, view, &guide.before(&context.root, chapter, it, &standing.earlier))
+
+    pub fn text(self, context: &Context, learner: &Learner<'a>) -> String {
+        let Outlook { guide, deep_check, solved, passed_chapter, ending, step, counted_chapter } = self;
+        let route = &learner.now;
+        let mut text = deep_check.map(|id| deep::suggestion(id) + "\n").unwrap_or_default();
+        text += &ungraded::text(context.paint, &learner.standing.ungraded);
+        text.extend(solved.iter().map(|exercise| guide::after_exercise(context, &guide, exercise)));
+        text.extend(
+            passed_chapter.map(|it| guide::after_chapter(context, &guide, it, route.progress(), Pointer::Command)),
+        );
+        if ending == Ending::Whole {
+            text += &ending::completed(context, &guide, route.progress());
         }
-        None => way_on(context, &guide, standing, told),
-    };
-    let at_hand = standing.now.current_exercise(&context.course);
-    let chapter = focus.and_then(|it| context.course.exercise(&it.id)).or(at_hand).map(|(chapter, _)| chapter);
-    let chapter = if let [only] = &summary.chapters[..] { context.course.chapter(&only.id) } else { chapter };
-    let how_far =
-        chapter.filter(|_| !is_the_end).map(|chapter| chapter_progress(context, chapter, standing)).unwrap_or_default();
-    let how_far = if has_status { String::new() } else { format!("\n{how_far}") };
-    format!("{}{step}{how_far}", deep_check_suggestion(request, summary, standing))
+        if ending != Ending::Nothing {
+            text += &ending::way_on(context, route);
+        }
+        // The learner may have entered the chapter with this very check.
+        let reading = |chapter, exercise| guide.before(&context.root, chapter, exercise, learner.before.progress());
+        match step {
+            Some(Step::Welcome((chapter, exercise))) => text += &welcome(context, &guide, chapter, exercise),
+            Some(Step::GoOn((chapter, exercise), result, view)) => {
+                let ends_with_its_stage = view.is_some() && is_begun(result);
+                text += &advice(context, result, view, &reading(chapter, exercise));
+                if ends_with_its_stage {
+                    return text;
+                }
+            }
+            Some(Step::Follow(next)) => text += &step_to(context, route, next, &reading(next.chapter, next.exercise)),
+            None => text.truncate(text.trim_end().len() + usize::from(text.ends_with('\n'))),
+        }
+        text + "\n" + &counted_chapter.map(|chapter| chapter_progress(context, chapter, route)).unwrap_or_default()
+    }
 }
 
 /// The last chapter that passes with this check; or else the one that was asked for, if it passes and nothing fails.
-fn passed_chapter<'c>(
-    context: &'c Context,
-    request: &Request<'_>,
-    summary: &Summary,
-    open: Option<&ExerciseResult>,
-    standing: &Standing,
-) -> Option<&'c Chapter> {
+fn passed_chapter<'a>(run: &Run<'a>, learner: &Learner<'_>, open: Option<&ExerciseResult>) -> Option<&'a Chapter> {
     let is_asked_for = |chapter: &Chapter| {
         let is_whole =
-            matches!(&request.selection.chapters[..], [only] if only.exercises.len() == chapter.exercises.len());
-        is_whole && open.is_none_or(|result| result.status == ExerciseStatus::NotStarted)
+            matches!(&run.request.selection.chapters[..], [only] if only.exercises.len() == chapter.exercises.len());
+        is_whole && open.is_none_or(|result| !is_begun(result))
     };
-    let is_news = |chapter: &Chapter| !chapter.passes(|id| standing.earlier.passed(id));
-    let mut checked = summary.chapters.iter().filter_map(|result| context.course.chapter(&result.id));
-    checked.rfind(|chapter| standing.score.chapter_passes(chapter) && (is_news(chapter) || is_asked_for(chapter)))
+    // A chapter that passes again after an edit is no news.
+    let is_news = |chapter: &Chapter| !chapter.passes(|id| learner.before.progress().passed(id));
+    let mut checked = run.summary.chapters.iter().filter_map(|result| run.context.course.chapter(&result.id));
+    checked.rfind(|chapter| learner.now.chapter_passes(chapter) && (is_news(chapter) || is_asked_for(chapter)))
 }
 
-/// What was `told` of the passes, and then the current exercise of the course.
-fn way_on(context: &Context, guide: &Guide, standing: &Standing, mut told: String) -> String {
-    let current = standing.now.current_exercise(&context.course);
-    let is_at_the_end = current.is_none_or(|(chapter, it)| !standing.now.needs(chapter, it) && !it.warm_up);
-    if is_at_the_end {
-        told += &ending::finale(context, &standing.now);
+/// The last exercise that passes for the first time; or the last one, if all pass.
+fn exercise_for_a_deep_check<'a>(run: &Run<'a>, before: &Route<'_>) -> Option<&'a str> {
+    if run.request.deep {
+        return None;
     }
-    if let Some((chapter, exercise)) = current {
-        let before = guide.before(&context.root, chapter, exercise, &standing.earlier);
-        told += &lesson_advice(context, chapter, exercise, standing.now.stage_to_work_on(exercise), &before, "");
-    }
-    // What is said of a solved exercise may have named the lesson.
-    if is_at_the_end && !told.contains(LESSON_COMMAND) { told + &last_lesson() } else { told }
-}
-
-/// The line for somebody who has finished the course or a syllabus.
-pub(super) fn last_lesson() -> String {
-    format!("To test a system of your own:   {LESSON_COMMAND}\n")
-}
-
-/// Names the deep check of the last exercise that passes for the first time; or of the last one, if all pass.
-fn deep_check_suggestion(request: &Request<'_>, summary: &Summary, standing: &Standing) -> String {
     let passes = |result: &ExerciseResult| result.status == ExerciseStatus::Passed;
-    let wanted = request.selection.chapters.iter().flat_map(|part| &part.exercises);
-    let passed = wanted.zip(summary.exercises()).filter(|(wanted, result)| wanted.is_whole() && passes(result));
-    let ids: Vec<&str> = passed.map(|(_, result)| result.id.as_str()).collect();
-    let new = ids.iter().rfind(|id| !standing.earlier.passed(id));
-    let id = new.or(ids.last().filter(|_| summary.exercises().all(passes)));
-    id.filter(|_| !request.deep).map(|id| deep::suggestion(id) + "\n").unwrap_or_default()
+    let wanted = || run.request.selection.chapters.iter().flat_map(|part| &part.exercises);
+    let is_whole = |result: &ExerciseResult| wanted().any(|it| it.exercise.id == result.id && it.is_whole());
+    let ids = Vec::from_iter(run.summary.exercises().filter(|it| passes(it) && is_whole(it)).map(|it| it.id.as_str()));
+    match ids.iter().rfind(|id| !before.progress().passed(id)) {
+        Some(new) => Some(new),
+        None if run.summary.exercises().all(passes) => ids.last().copied(),
+        None => None,
+    }
 }
 
 /// `ch02: 1 of 3 required exercises passed; to do: vector_clock, hybrid_clock`.
-fn chapter_progress(context: &Context, chapter: &Chapter, standing: &Standing) -> String {
-    let required: Vec<&str> = chapter.needed(|id| standing.now.passed(id)).iter().map(|it| it.id.as_str()).collect();
-    let open: Vec<&str> = required.iter().copied().filter(|id| !standing.score.exercise_passes(id)).collect();
-    let passed = required.len() - open.len();
-    let all = required.len();
+fn chapter_progress(context: &Context, chapter: &Chapter, route: &Route<'_>) -> String {
+    let all = route.required(chapter).len();
+    let open = Vec::from_iter(route.to_do(chapter).into_iter().map(|exercise| exercise.id.as_str()));
+    let passed = all - open.len();
     let line = format!("{}: {passed} of {all} required exercise{} passed", chapter.id, if all == 1 { "" } else { "s" });
     let to_do = format!("{line}; to do: {}", open.join(", "));
     match open[..] {
@@ -154,20 +162,22 @@ fn chapter_progress(context: &Context, chapter: &Chapter, standing: &Standing) -
     }
 }
 
-/// What there is to say about those exercises of a run that pass, and for whose id `is_told` holds.
-pub(super) fn solved(context: &Context, guide: &Guide, summary: &Summary, is_told: impl Fn(&str) -> bool) -> String {
-    let passed = summary.exercises().filter(|result| result.status == ExerciseStatus::Passed && is_told(&result.id));
-    let exercises = passed.filter_map(|result| context.course.exercise(&result.id));
-    exercises.map(|(_, exercise)| guide::after_exercise(context, guide, exercise)).collect()
+/// The lines that lead to the next exercise of a route. The learner reads `before` first.
+pub(super) fn step_to<'a>(context: &Context, route: &Route<'a>, next: Next<'a>, before: &[Reading]) -> String {
+    let Next { chapter, exercise, reason } = next;
+    let part = match reason {
+        Reason::Edited => {
+            return format!("{}   check your edit: cargo xtask check {}\n", context.paint.dim("next:"), exercise.id);
+        }
+        Reason::Task(position) => position.task.part(),
+        Reason::Open | Reason::Optional => String::new(),
+    };
+    lesson_advice(context, chapter, exercise, route.stage(exercise), before, &part)
 }
 
 /// The file to edit. An exercise with layers has two, on a line each.
 pub(super) fn file(context: &Context, exercise: &Exercise) -> String {
     Source::Exercises.file_names(context, &exercise.id).join("\n             ")
-}
-
-pub(super) fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
-    format!("cargo xtask lesson {}", stage.map_or_else(|| format!("{}#{}", chapter.id, exercise.id), Staged::target))
 }
 
 /// What to do about a result that does not pass, or has a stage after it. The learner reads `before` first.
@@ -187,7 +197,7 @@ pub(super) fn advice(
     match view {
         Some(view) if view.is_task() => format!("{next}{}{}\n", lessons(context, &view), view.status()),
         Some(view) => format!("{next}{}{hint}{}\n", lessons(context, &view), view.status()),
-        None => format!("{next}{} {}\n{hint}", paint.dim("lesson:"), lesson(chapter, exercise, None)),
+        None => format!("{next}{} {}\n{hint}", paint.dim("lesson:"), guide::lesson(chapter, exercise, None)),
     }
 }
 
@@ -204,7 +214,7 @@ pub(crate) fn edit(context: &Context, exercise: &Exercise, part: &str) -> String
 }
 
 /// The file of an exercise that is not begun, and what to read for it.
-pub(super) fn lesson_advice(
+fn lesson_advice(
     context: &Context,
     chapter: &Chapter,
     exercise: &Exercise,
@@ -217,13 +227,13 @@ pub(super) fn lesson_advice(
         "{}{first}{} {}\n",
         edit(context, exercise, part),
         context.paint.dim("lesson:"),
-        lesson(chapter, exercise, stage)
+        guide::lesson(chapter, exercise, stage)
     )
 }
 
 fn welcome(context: &Context, guide: &Guide, chapter: &Chapter, exercise: &Exercise) -> String {
     let before = guide.before(&context.root, chapter, exercise, &Progress::default());
-    let steps = first_steps(context, exercise, &before, lesson(chapter, exercise, exercise.staged().next()));
+    let steps = first_steps(context, exercise, &before, guide::lesson(chapter, exercise, exercise.staged().next()));
     let opening = guide::paragraph(context, &guide.opening);
     let list = context.paint.strong("cargo xtask list");
     let ways = match syllabus::names(&context.root).contains(syllabus::SHORT) {

@@ -2,7 +2,11 @@
 
 use report::{ExerciseStatus, Summary};
 
-use super::{Standing, causes, score, wrapped};
+use super::Standing;
+use super::layout::wrapped;
+use super::notes::causes;
+use super::page::score;
+use crate::course::route::Route;
 use crate::supervise::grade::Unjudged;
 use crate::{Context, Paint};
 
@@ -36,7 +40,8 @@ pub fn with_results(
     judged.chapters.retain(|chapter| !chapter.exercises.is_empty());
     let kept = if standing.is_some() { PROGRESS_IS_KEPT } else { "" };
     if judged.exercises().all(|result| result.status == ExerciseStatus::NotStarted) {
-        return format!("{notice}{kept}{}", score(context, summary, standing));
+        let route = standing.map(|standing| Route::new(&context.course, None, &standing.now, &standing.sources));
+        return format!("{notice}{kept}{}", score(context, summary, route.as_ref()));
     }
     let results = show(&judged);
     let (above, last_line) = results.trim_end().rsplit_once('\n').unwrap_or(("", results.trim_end()));

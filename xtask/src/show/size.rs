@@ -3,7 +3,9 @@
 use report::CheckResult;
 use serde::Serialize;
 
-use super::{MAX_LINES, failed_check, lesson_line, story_of, viewport};
+use super::failure::{failed_check, lesson_line};
+use super::story::Story;
+use super::{MAX_LINES, viewport};
 use crate::Context;
 use crate::supervise::grade::PIPE_COLUMNS;
 use crate::system::wrap;
@@ -32,7 +34,7 @@ pub struct Measured {
 impl Measured {
     /// The story of a check of the exercise `id`. `context` must be [plain](Context::plain).
     pub fn of(context: &Context, id: &str, check: &CheckResult) -> Self {
-        let told = |check| story_of(context, id, check, []).body().below(&failed_check(context.paint, id, check));
+        let told = |check| Story::of(context, id, check, []).body().below(&failed_check(context.paint, id, check));
         let body = told(check);
         let text = format!("{body}{}", lesson_line(context, id, check));
         let mut least = CheckResult { printed: String::new(), ..check.clone() };

@@ -5,14 +5,20 @@ use std::fmt::Write as _;
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
+use super::exercise::check_mark;
+use super::failure::check_to_explain;
+use super::guide::paragraph;
+use super::layout::{labelled, prose};
+use super::notes::{asides, cause_notes, causes};
 use super::story::Story;
 use super::verdict::Verdict;
-use super::{Body, asides, cause_notes, causes, check_mark, check_to_explain, labelled, prose, undecided};
+use super::{Body, undecided};
 use crate::Context;
 use crate::course::Staged;
 use crate::course::contract::Contract;
 use crate::course::progress::Standing;
 use crate::course::stage::Subject;
+use crate::course::syllabus::Guide;
 
 /// The result of an exercise with stages, for a person.
 pub struct StageView<'a> {
@@ -85,7 +91,7 @@ impl<'a> StageView<'a> {
         if self.result.status == ExerciseStatus::DoesNotCompile {
             return Body::from(causes(paint, self.result) + &self.compiler(compiler_lines));
         }
-        let head = self.checks() + &asides(paint, self.result) + "\n";
+        let head = self.checks(true) + &asides(paint, self.result) + "\n";
         let Some(check) = self.failure() else {
             let verdict = self.task() + &self.missing();
             return Body { verdict, is_task: true, ..Body::from(head + &causes(paint, self.result)) };
@@ -104,6 +110,21 @@ impl<'a> StageView<'a> {
         Story { context: self.context, id: &self.result.id, check, verdict, is_whole: false }
             .body()
             .below(&(gains + &head))
+    }
+
+    /// The [`body`](Self::body) for a screen that is read from its top. What has passed and the next task come first.
+    pub(crate) fn body_for_a_screen(&self, compiler_lines: usize) -> Body {
+        let body = self.body(compiler_lines);
+        if !body.is_task {
+            return body;
+        }
+        let paint = self.context.paint;
+        let (notes, preview) = match self.failure() {
+            Some(check) => (String::new(), Story::of(self.context, &self.result.id, check, []).preview()),
+            None => (causes(paint, self.result), String::new()),
+        };
+        let text = format!("{}\n{notes}{}{}", body.verdict, self.checks(false), asides(paint, self.result));
+        Body { if_it_fits: preview, ..Body::from(text) }
     }
 
     /// Whether the body ends with a task, and not with a failure.
@@ -140,8 +161,9 @@ impl<'a> StageView<'a> {
         })
     }
 
-    /// How many checks of the failing stage don't hold, and a line for each of them.
-    fn checks(&self) -> String {
+    /// How many checks of the failing stage don't hold, and a line for each of them. `has_story` says whether the story
+    /// of one is certain to follow.
+    fn checks(&self, has_story: bool) -> String {
         let paint = self.context.paint;
         let number = self.failing.number;
         let all = self.failing.checks().count();
@@ -161,14 +183,14 @@ impl<'a> StageView<'a> {
         for name in open.iter().map(|check| &check.name) {
             let result = ran().find(|check| check.name == *name).filter(|_| !self.is_task());
             let mark = result.map_or_else(|| paint.dim("·"), |check| check_mark(paint, check));
-            let is_shown = open.len() > 1 && self.failure().is_some_and(|check| check.name == *name);
+            let is_shown = has_story && open.len() > 1 && self.failure().is_some_and(|check| check.name == *name);
             let line = sentence(name) + if is_shown { " (shown below)" } else { "" };
             out += &labelled(paint, "    ", 0, &line).replacen("    ", &format!("  {mark} "), 1);
         }
         out + &undecided::legend(paint, ran().filter(|_| !self.is_task()), self.failure())
     }
 
-    /// A line for these stages, which have passed, and an empty line; or else nothing.
+    /// A line for these stages, which have passed, what the guide says about them, and an empty line; or else nothing.
     fn gains(&self, stages: &[Staged<'_>]) -> String {
         let said = match stages {
             [] => return String::new(),
@@ -176,7 +198,13 @@ impl<'a> StageView<'a> {
             [first, second] => format!("✓ Stages {} and {} passed", first.number, second.number),
             [first, .., last] => format!("✓ Stages {} to {} passed", first.number, last.number),
         };
-        format!("{}\n\n", self.context.paint.good(&said))
+        let mut guide = Guide::of_course(self.context);
+        let remarks = stages.iter().filter_map(|stage| guide.after.remove(&stage.target()));
+        format!(
+            "{}\n\n{}",
+            self.context.paint.good(&said),
+            String::from_iter(remarks.map(|it| paragraph(self.context, &it)))
+        )
     }
 
     /// What has passed, and what the failing stage asks.

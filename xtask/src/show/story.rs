@@ -6,11 +6,12 @@ use std::fmt::Write as _;
 
 use report::{CheckResult, Counterexample, Span, Style, Text, fine_print};
 
+use super::layout::{labelled, prose};
 use super::verdict::Verdict;
 use super::viewport::{self, Body};
-use super::{labelled, prose};
 use crate::course::contract::Contract;
 use crate::course::playable;
+use crate::course::target;
 use crate::{Context, Paint};
 
 /// How many lines of a learner's prints are shown.
@@ -37,7 +38,20 @@ pub(super) struct Story<'a> {
     pub is_whole: bool,
 }
 
-impl Story<'_> {
+impl<'a> Story<'a> {
+    /// The story of a check of the exercise `id`, for a reader whose stage is not known.
+    pub fn of<'n>(
+        context: &'a Context,
+        id: &'a str,
+        check: &'a CheckResult,
+        notes: impl IntoIterator<Item = &'n str>,
+    ) -> Self {
+        let exercise = context.course.exercise(id).map(|(_, exercise)| exercise);
+        let mut verdict = Verdict::of_failure(context.paint, exercise, check, None);
+        notes.into_iter().for_each(|note| verdict.add_note(context.paint, note));
+        Story { context, id, check, verdict, is_whole: false }
+    }
+
     /// The report. If its end would not fit a small terminal, the states of the other nodes stand above the trace, and
     /// then the clients' operations too.
     pub fn body(&self) -> Body {
@@ -77,6 +91,7 @@ impl Story<'_> {
                 states: [&events, &states].map(|part| if part.is_empty() { "" } else { "\n" }).join(&states),
                 verdict: self.verdict.text.clone() + &operations,
                 is_task: self.verdict.is_task,
+                if_it_fits: String::new(),
             }
         };
         let mut choices =
@@ -84,6 +99,17 @@ impl Story<'_> {
         choices
             .find(|body| self.is_whole || viewport::ends_on_a_small_screen(body))
             .unwrap_or_else(|| arranged(true, true))
+    }
+
+    /// Only the run, as the preview of a stage that has just opened; empty if there is no run to draw.
+    pub fn preview(mut self) -> String {
+        self.verdict.is_task = true;
+        let Some(example) = &self.check.counterexample else { return String::new() };
+        [self.given(example), self.diagram(example).concat()]
+            .iter()
+            .filter(|it| !it.is_empty())
+            .map(|it| format!("\n{it}"))
+            .collect()
     }
 
     /// The lines that say what the diagram leaves out, those with the names of the lanes, and those below them.
@@ -158,11 +184,9 @@ impl Story<'_> {
             let _ = writeln!(out, "{} cargo xtask replay {token}", paint.dim("replay:"));
             // Laws about functions have no run to open.
             if self.check.page.is_some() && !example.diagram.is_empty() && playable::has_nodes(self.context, self.id) {
-                let _ = writeln!(
-                    out,
-                    "        {}",
-                    paint.dim("(`cargo xtask play` takes the same token, and lets you steer the run)")
-                );
+                let offer = if target::allows_moves(token) { "steer" } else { "step through" };
+                let remark = format!("(`cargo xtask play` takes the same token, and lets you {offer} the run)");
+                let _ = writeln!(out, "        {}", paint.dim(&remark));
             }
         }
         if let Some(page) = &self.check.page {

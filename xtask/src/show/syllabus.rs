@@ -1,76 +1,78 @@
 //! What `check`, `watch` and `syllabus` say to a learner who follows a syllabus.
 
-use report::{ExerciseResult, ExerciseStatus, Summary};
+use report::{ExerciseResult, Summary};
 
-use super::guide::{self, Pointer, paragraph};
-use super::{StageView, deep, milestone, next};
+use super::guide::{self, Pointer, milestone, paragraph};
+use super::notes::{asides, causes};
+use super::plan::{Learner, Run, is_begun};
+use super::{deep, ending, next, ungraded};
 use crate::Context;
-use crate::course::progress::{Progress, Standing};
+use crate::course::progress::{Progress, Sources};
+use crate::course::route::{Next, Reason, Route};
 use crate::course::syllabus::{Followed, Position, Reading, Task};
 use crate::supervise::grade::Request;
 
-/// The whole of what `check` prints; the last line is the score of the course.
-pub fn summary(
-    context: &Context,
-    request: &Request<'_>,
-    summary: &Summary,
-    standing: &Standing,
+#[doc(hidden)]
+pub use crate::compat::below_show::summary_on_a_syllabus as summary;
+
+/// What stands between the results and the score.
+pub(super) fn next_lines<'a>(
+    run: &Run<'a>,
+    learner: &Learner<'a>,
     followed: &Followed<'_>,
+    focus: Option<&'a ExerciseResult>,
 ) -> String {
-    let next_id = followed.next(&standing.now).map(|position| &position.task.exercise.id);
-    let is_open = |result: &&ExerciseResult| match request.selection.explicit {
-        true if result.status == ExerciseStatus::Passed => {
-            !followed.completes_a_task(result) && StageView::of(context, result, Some(standing)).is_some()
-        }
-        true => true,
-        false => next_id == Some(&result.id) && result.status != ExerciseStatus::Passed,
-    };
-    let focus = summary.exercises().filter(is_open).min_by_key(|result| next_id != Some(&result.id));
-    let step = match focus.filter(|result| result.status != ExerciseStatus::NotStarted || next_id != Some(&result.id)) {
-        Some(result) => advice(context, followed, result, standing),
-        None if is_new(followed, &standing.now) => beginning(context, followed, &standing.now),
+    let Run { context, request, summary, .. } = *run;
+    let progress = learner.now.progress();
+    let next = learner.now.next();
+    let is_next = |result: &ExerciseResult| next.is_some_and(|next| next.exercise.id == result.id);
+    let step = match focus.filter(|result| is_begun(result) || !is_next(result)) {
+        Some(result) => advice(run, learner, followed, result),
+        None if is_new(followed, progress) => beginning(context, followed, progress),
         // Whoever checks an earlier exercise again has seen the ending.
-        None if next_id.is_none() && request.selection.explicit && !is_ending(followed, summary, standing) => {
-            String::new()
-        }
+        None if next.is_none() && request.selection.explicit && !is_ending(followed, summary, learner) => String::new(),
         None => {
-            deep_check_suggestion(request, followed, standing)
-                + &last_success(context, followed, &standing.now)
-                + &next_step(context, followed, &standing.now)
+            deep_check_suggestion(request, followed, learner)
+                + &last_success(context, followed, &learner.now)
+                + &next_step(context, followed, &learner.now)
         }
     };
     let is_news = |task: &Task<'_>| {
         let is_checked = summary.exercises().any(|result| result.id == task.exercise.id);
-        is_checked && (request.selection.explicit || !task.is_done(&standing.earlier))
+        is_checked && (request.selection.explicit || !task.is_done(learner.before.progress()))
     };
-    let ungraded = super::ungraded::text(context.paint, &standing.ungraded);
-    let step = ungraded + &early_end(context, followed, &standing.now, is_news) + &step;
-    let gap = if focus.is_some_and(|result| result.status != ExerciseStatus::NotStarted) { "" } else { "\n" };
-    let foot =
-        format!("{step}{gap}{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
-    let ends_here = |result: &ExerciseResult| followed.completes_a_task(result);
-    super::results(context, request, summary, Some(standing), focus, &ends_here, &foot) + &foot
+    let ungraded = ungraded::text(context.paint, &learner.standing.ungraded);
+    let early_end = early_end(context, followed, progress, is_news);
+    let gap = if focus.is_some_and(is_begun) { "" } else { "\n" };
+    format!("{ungraded}{early_end}{step}{gap}{}\n", how_far(followed, progress))
 }
 
 /// What to do about a result that is open. If the check has entered a chapter, its opening comes first.
-fn advice(context: &Context, followed: &Followed<'_>, result: &ExerciseResult, standing: &Standing) -> String {
+fn advice<'a>(run: &Run<'a>, learner: &Learner<'_>, followed: &Followed<'_>, result: &'a ExerciseResult) -> String {
+    let context = run.context;
     let guide = &followed.syllabus.guide;
-    let pair = context.course.exercise(&result.id).filter(|_| guide.has_chapters());
-    let before = pair.map(|(chapter, it)| guide.before(&context.root, chapter, it, &standing.earlier));
-    next::advice(context, result, StageView::of(context, result, Some(standing)), &before.unwrap_or_default())
+    let before = match context.course.exercise(&result.id) {
+        Some((chapter, exercise)) if guide.has_chapters() => {
+            guide.before(&context.root, chapter, exercise, learner.before.progress())
+        }
+        _ => Vec::new(),
+    };
+    next::advice(context, result, run.stage_view(result), &before)
 }
 
 /// Whether a check has finished the syllabus, or is about its last exercise.
-fn is_ending(followed: &Followed<'_>, summary: &Summary, standing: &Standing) -> bool {
-    let last = followed.previous(&standing.now).map(|position| &position.task.exercise.id);
-    followed.next(&standing.earlier).is_some() || summary.exercises().any(|result| Some(&result.id) == last)
+fn is_ending(followed: &Followed<'_>, summary: &Summary, learner: &Learner<'_>) -> bool {
+    let last = followed.previous(learner.now.progress()).map(|position| &position.task.exercise.id);
+    learner.before.next().is_some() || summary.exercises().any(|result| Some(&result.id) == last)
 }
 
 /// What a learner who has just chosen a syllabus, or asks for it, is to do.
 pub fn way_on(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let route = Route::new(&context.course, Some(followed), progress, &Sources::now(&context.root, &context.course));
+    let progress = route.progress();
     let step = match is_new(followed, progress) {
         true => beginning(context, followed, progress),
-        false => last_success(context, followed, progress) + &next_step(context, followed, progress),
+        false => last_success(context, followed, &route) + &next_step(context, followed, &route),
     };
     format!("{step}\n{}\n", how_far(followed, progress))
 }
@@ -83,25 +85,30 @@ pub fn in_watch(
     result: &ExerciseResult,
 ) -> (String, String) {
     let paint = context.paint;
+    let route = Route::new(&context.course, Some(followed), progress, &Sources::now(&context.root, &context.course));
+    let progress = route.progress();
     let tasks = followed.tasks_of(&result.id);
     let done = tasks.into_iter().rfind(|task| task.is_done(progress));
     let status = paint.good(&format!("{} Well done!", done.map(success).unwrap_or_default()));
     // The key shows the chapter of the exercise on the screen, which need not be the one that was finished last.
     let is_on_screen = just_finished(followed, progress).is_some_and(|task| task.exercise.id == result.id);
     let pointer = if is_on_screen { Pointer::Key } else { Pointer::Command };
-    let text = match followed.next(progress) {
-        Some(next) => format!(
+    let text = match route.next() {
+        Some(Next { reason: Reason::Task(next), .. }) => format!(
             "{}{}{} goes on to {}: {}{}\n",
             early_end(context, followed, progress, |task| task.exercise.id == result.id),
-            bridge(context, followed, progress, pointer),
+            bridge(context, followed, &route, pointer),
             paint.strong("n"),
             next.week.label(),
             next.task.exercise.id,
             next.task.part(),
         ),
-        None => end(context, followed),
+        Some(Next { exercise, .. }) => {
+            format!("{} goes on to {}, to check your edit\n", paint.strong("n"), exercise.id)
+        }
+        None => end(context, followed, &route),
     };
-    (status, format!("{}{text}{}", super::causes(paint, result), super::asides(paint, result)))
+    (status, format!("{}{text}{}", causes(paint, result), asides(paint, result)))
 }
 
 /// `The short way: step 2 of 6; 3 of 21 stages passed`.
@@ -145,14 +152,15 @@ fn just_finished<'s, 'c>(followed: &'s Followed<'c>, progress: &Progress) -> Opt
     followed.previous(progress).filter(|_| is_between).map(|position| position.task)
 }
 
-fn last_success(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+fn last_success(context: &Context, followed: &Followed<'_>, route: &Route<'_>) -> String {
     let line = |task| format!("{}\n\n", context.paint.good(&success(task)));
-    just_finished(followed, progress).map(line).unwrap_or_default()
-        + &bridge(context, followed, progress, Pointer::Command)
+    just_finished(followed, route.progress()).map(line).unwrap_or_default()
+        + &bridge(context, followed, route, Pointer::Command)
 }
 
 /// Why the next exercise follows from the one that has been finished, and what has been achieved if that ends a chapter.
-fn bridge(context: &Context, followed: &Followed<'_>, progress: &Progress, pointer: Pointer) -> String {
+fn bridge(context: &Context, followed: &Followed<'_>, route: &Route<'_>, pointer: Pointer) -> String {
+    let progress = route.progress();
     let Some(Task { chapter, exercise, .. }) = just_finished(followed, progress) else { return String::new() };
     let guide = &followed.syllabus.guide;
     let mut told = match guide.after.get(&exercise.id) {
@@ -160,29 +168,25 @@ fn bridge(context: &Context, followed: &Followed<'_>, progress: &Progress, point
         None if progress.passed(&exercise.id) && followed.next(progress).is_some() => milestone(context, exercise),
         None => String::new(),
     };
-    if guide::ends_chapter(guide, chapter, exercise, progress) {
+    if guide::completes_chapter(guide, (chapter, exercise), route) {
         told += &guide::after_chapter(context, guide, chapter, progress, pointer);
     }
     told
 }
 
-fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, standing: &Standing) -> String {
-    let new = just_finished(followed, &standing.now).filter(|task| !task.is_done(&standing.earlier) && !request.deep);
-    new.map(|task| deep::suggestion(&task.exercise.id) + "\n").unwrap_or_default()
+fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, learner: &Learner<'_>) -> String {
+    match just_finished(followed, learner.now.progress()) {
+        Some(task) if !task.is_done(learner.before.progress()) && !request.deep => {
+            deep::suggestion(&task.exercise.id) + "\n"
+        }
+        _ => String::new(),
+    }
 }
 
-fn next_step(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
-    let Some(next) = followed.next(progress) else { return end(context, followed) };
-    let Task { chapter, exercise, .. } = next.task;
-    let stage = followed.current_stage(exercise, progress);
-    next::lesson_advice(
-        context,
-        chapter,
-        exercise,
-        stage,
-        &before(context, followed, next, progress),
-        &next.task.part(),
-    )
+fn next_step(context: &Context, followed: &Followed<'_>, route: &Route<'_>) -> String {
+    let Some(next) = route.next() else { return end(context, followed, route) };
+    let before = followed.syllabus.guide.before(&context.root, next.chapter, next.exercise, route.progress());
+    next::step_to(context, route, next, &before)
 }
 
 /// What to read before the lesson of a task.
@@ -193,13 +197,14 @@ fn before(context: &Context, followed: &Followed<'_>, position: Position<'_, '_>
 /// The command that shows the lesson of a task's next stage.
 fn lesson(followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress) -> String {
     let Task { chapter, exercise, .. } = position.task;
-    next::lesson(chapter, exercise, followed.current_stage(exercise, progress))
+    guide::lesson(chapter, exercise, followed.current_stage(exercise, progress))
 }
 
-fn end(context: &Context, followed: &Followed<'_>) -> String {
+fn end(context: &Context, followed: &Followed<'_>, route: &Route<'_>) -> String {
     let done = context.paint.good(&format!("You have finished the syllabus “{}”.", followed.syllabus.title));
     let own = guide::ending(context, &followed.syllabus.guide);
-    format!("{own}{done}\n{}To go on with the whole course: cargo xtask syllabus --drop\n", next::last_lesson())
+    let way_on = if route.is_complete() { ending::way_on(context, route) } else { ending::own_system(context) };
+    format!("{own}{done}\n{way_on}To go on with the whole course: cargo xtask syllabus --drop\n")
 }
 
 /// What follows the last task of the syllabus, if earlier ones are still open and `is_news` holds for it.

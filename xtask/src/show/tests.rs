@@ -1,8 +1,14 @@
 //! What is shown of results that are made up here.
 
+use report::{
+    ChapterResult, CheckResult, CheckStatus, Counterexample, ExerciseResult, ExerciseStatus, Points, Summary, Text,
+};
+
 use super::*;
 use crate::course::progress::Progress;
-use report::{Counterexample, Points, Text};
+use crate::supervise::grade::Request;
+use crate::system::wrap;
+use crate::{Context, Paint};
 
 fn context() -> Context {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the course").to_owned();
@@ -74,7 +80,7 @@ fn changed(change: impl FnOnce(&mut CheckStatus, &mut Counterexample)) -> Body {
     let mut exercise = broken();
     let CheckResult { status, counterexample, .. } = &mut exercise.checks[0];
     change(status, counterexample.as_mut().expect("a broken promise has a story"));
-    story_and_verdicts(&context(), &exercise)
+    at_a_glance(&context(), &exercise)
 }
 
 #[test]
@@ -228,34 +234,25 @@ fn the_word_undecided_is_explained_wherever_it_is_printed() {
     let context = context();
     let mut exercise = broken();
     exercise.checks.push(CheckResult::new("it_is_retried", CheckStatus::Undecided, "Nothing was lost. Try more."));
-    explains(&story_and_verdicts(&context, &exercise).to_string());
+    explains(&at_a_glance(&context, &exercise).to_string());
     explains(details(&context, &exercise).split_once("shown below:").unwrap().1);
     exercise.checks.remove(0);
-    explains(&first_story(&context, &exercise));
+    explains(&exercise::in_brief(&context, &exercise));
     assert_eq!(details(&context, &exercise).matches("Undecided means").count(), 1);
     assert!(!details(&context, &broken()).contains("Undecided"));
 }
 
 #[test]
 fn who_has_solved_the_last_exercise_is_told_what_that_is() {
-    let summary = |id: &str| {
-        let exercise = ExerciseResult { id: id.to_owned(), status: ExerciseStatus::Passed, ..broken() };
-        let chapter = report::ChapterResult {
-            id: "ch10".to_owned(),
-            title: String::new(),
-            passed: false,
-            exercises: vec![exercise],
-        };
-        Summary::new(vec![chapter], 10)
-    };
-    let solved = |id| next::solved(&context(), &Default::default(), &summary(id), |_| true);
+    let context = context();
+    let solved = |id| guide::after_exercise(&context, &Default::default(), context.course.exercise(id).unwrap().1);
     assert!(solved("coherent_store").starts_with("You have built a store"));
     assert!(!solved("byzantine_broadcast").contains("You have built"));
 }
 
 #[test]
 fn between_two_saves_the_list_comes_before_the_story() {
-    let told = story_and_verdicts(&context(), &broken());
+    let told = at_a_glance(&context(), &broken());
     assert!(told.above.starts_with("flaky_rpc\n  ✗ A reply comes  broken\n"), "{told}");
     assert!(told.verdict.starts_with("✗ Broken promise: A reply comes\n"), "{told}");
 }
@@ -328,8 +325,14 @@ mod stages {
             width,
             whole: false,
         };
-        let score = Score::of(&context.course, &now, &empty_sources());
-        super::summary(&context, &request, &summary, Some(&Standing { earlier, now, score, ungraded: Vec::new() }))
+        let sources = empty_sources();
+        let score = Score::of(&context.course, &now, &sources);
+        super::summary(
+            &context,
+            &request,
+            &summary,
+            Some(&Standing { earlier, now, score, sources, ungraded: Vec::new() }),
+        )
     }
 
     #[track_caller]

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use report::{CheckResult, CheckStatus, UNDECIDED};
 
-use super::wrapped;
+use super::layout::wrapped;
 use crate::Paint;
 
 /// The check with the meaning before its message, if it is undecided.

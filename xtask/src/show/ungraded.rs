@@ -2,7 +2,7 @@
 
 use report::ungraded::Costs;
 
-use super::wrapped;
+use super::layout::wrapped;
 use crate::Paint;
 use crate::course::ungraded::{CHECKER, COSTS_SECTION, CostTable, REGISTER, Row, Tally, Ungraded};
 use crate::system::wrap::columns;

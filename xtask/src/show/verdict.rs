@@ -3,7 +3,7 @@
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, UNDECIDED};
 
-use super::{labelled, wrapped};
+use super::layout::{labelled, wrapped};
 use crate::Paint;
 use crate::course::stage::Subject;
 use crate::course::{Exercise, Staged};
@@ -67,7 +67,7 @@ impl Verdict {
 
     /// The task of a stage. `opening` is its headline and what it asks, and `preview` the check that does not hold yet.
     pub fn of_task(paint: Paint, opening: String, preview: &CheckResult) -> Self {
-        let mut verdict = Verdict { is_task: true, ..Verdict::under(opening, preview) };
+        let mut verdict = Verdict { is_task: true, ..Verdict::under(opening + "\n", preview) };
         verdict.add_row(paint, "so far", what_happened(preview));
         if verdict.is_panic {
             verdict.text += &source_line(paint, preview);

@@ -28,6 +28,8 @@ pub struct Body {
     pub verdict: String,
     /// Whether the verdict is a task, which matters more than the trace above it.
     pub is_task: bool,
+    /// Text at the very end, which a screen shows only if it then has room for the whole body.
+    pub if_it_fits: String,
 }
 
 impl Body {
@@ -47,7 +49,7 @@ impl From<String> for Body {
 
 impl fmt::Display for Body {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        [&self.above, &self.lane_names, &self.events, &self.states, &self.verdict]
+        [&self.above, &self.lane_names, &self.events, &self.states, &self.verdict, &self.if_it_fits]
             .iter()
             .try_for_each(|it| out.write_str(it))
     }
@@ -100,6 +102,10 @@ impl Viewport {
         let headline = Some(add(body.verdict.trim_end())).filter(|rows| !rows.is_empty()).map(|rows| rows.start);
         let is_marked = |row: &usize| without_ansi(&rows[*row].text).split_whitespace().any(|word| word == "◀");
         let mark = events.clone().rfind(is_marked).filter(|_| !body.is_task);
+        let more = Vec::from_iter(body.if_it_fits.lines().flat_map(|line| rows_of(line, columns)));
+        if rows.len() + more.len() <= window {
+            rows.extend(more);
+        }
         Viewport { rows, window: window.max(2), lane_names, events, headline, mark }
     }
 
@@ -196,7 +202,7 @@ mod tests {
             events: events.trim_end().to_owned() + " ◀\n",
             states: "state\n".repeat(state_rows),
             verdict: format!("✗ headline\n{}", "value\n".repeat(verdict_rows - 1)),
-            is_task: false,
+            ..Body::default()
         }
     }
 
@@ -204,6 +210,13 @@ mod tests {
         let viewport = Viewport::new(body, 80, window);
         let Visible { rows, below, .. } = viewport.visible(viewport.opening());
         (rows.iter().map(|row| row.text.trim()).collect::<Vec<_>>().join("|"), below)
+    }
+
+    #[test]
+    fn a_preview_is_shown_whole_or_not_at_all() {
+        let body = Body { if_it_fits: "first\nlast\n".to_owned(), ..Body::from("passed\ntask\n".to_owned()) };
+        assert_eq!(opened(&body, 4), ("passed|task|first|last".to_owned(), 0));
+        assert_eq!(opened(&body, 3), ("passed|task".to_owned(), 0));
     }
 
     #[test]

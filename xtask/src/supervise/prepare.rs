@@ -10,7 +10,7 @@ use crate::Context;
 use crate::build::cluster;
 use crate::build::guest::{self, RAFT, STORE};
 use crate::build::programs::Programs;
-use crate::course::progress::Progress;
+use crate::course::route::Route;
 use crate::course::source::Source;
 use crate::course::syllabus::Followed;
 use crate::supervise::grade;
@@ -26,13 +26,9 @@ pub struct Preparer {
 impl Preparer {
     /// [Starts](Preparer::start) with the exercise that the learner is to solve next, if there is one.
     pub fn start_current(&mut self, context: &Context) {
-        let progress = Progress::load(&context.root).0;
-        let next = match Followed::load(context).ok().flatten() {
-            Some(followed) => followed.next(&progress).map(|next| next.task.exercise),
-            None => progress.current_exercise(&context.course).map(|(_, exercise)| exercise),
-        };
-        if let Some(exercise) = next {
-            self.start(context, &exercise.id);
+        let followed = Followed::load(context).ok().flatten();
+        if let Some(next) = Route::load(context, followed.as_ref()).0.next() {
+            self.start(context, &next.exercise.id);
         }
     }
 

@@ -381,7 +381,11 @@ fn a_failing_schedule_can_be_replayed_and_a_mended_one_passes() {
     let ran = checkout.run(&["replay", &failing, "--as-test"]).exits(0);
     assert!(ran.stdout.starts_with("\n#[test]\n") && ran.stdout.ends_with("\n}\n"), "{}", ran.stdout);
     assert!(ran.stdout.contains(&format!("assert_replay(&exercise, \"{failing}\");")), "{}", ran.stdout);
-    assert!(ran.stderr.contains("cargo test -p ch01-exercises --lib"), "{}", ran.stderr);
+    assert!(
+        ran.stderr.contains("cargo test -p ch01-exercises --no-default-features --features flaky_rpc --lib"),
+        "{}",
+        ran.stderr
+    );
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
     let ran = checkout.run(&["replay", &failing]).exits(0);
     assert!(ran.stdout.contains("keeps the promise now"), "{}", ran.stdout);

@@ -26,6 +26,7 @@ use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
 use xtask::Context;
 use xtask::course::source::Source;
+use xtask::course::syllabus::Followed;
 use xtask::course::{playable, stories};
 use xtask::system::interrupt;
 
@@ -107,7 +108,9 @@ async fn file(State(book): Shared, uri: Uri) -> Response {
 
 fn with_progress(book: &Book, path: &str, page: &str) -> String {
     let own = r#"<link rel="stylesheet" href="/served.css"><script defer src="/served.js"></script></head>"#;
-    let page = ProgressView::load(&book.context).insert_into(path, &page.replacen("</head>", own, 1));
+    let (followed, note) = Followed::or_note(&book.context);
+    let page =
+        ProgressView::load(&book.context, followed.as_ref(), note).insert_into(path, &page.replacen("</head>", own, 1));
     xtask::system::invocation::as_typed(&page).into_owned()
 }
 

@@ -10,7 +10,8 @@ use report::UNDECIDED;
 use report::text::sentence;
 use report::{CheckStatus, ExerciseStatus};
 use xtask::Context;
-use xtask::course::progress::{Entry, Progress, Score, Sources, Verdict};
+use xtask::course::progress::{Entry, Progress, Sources, Verdict};
+use xtask::course::route::{Next, Route};
 use xtask::course::source::Source;
 use xtask::course::syllabus::Followed;
 use xtask::course::{Chapter, Check, Exercise, Staged, contract, playable, stories, stub};
@@ -27,9 +28,7 @@ const RISING_BARS: &str = r#"<path d="M4 17v-5M10 17V8M16 17V3" stroke-width="2.
 /// The learner's work, as it is known now.
 pub(super) struct ProgressView<'c> {
     context: &'c Context,
-    progress: Progress,
-    score: Score,
-    followed: Option<Followed<'c>>,
+    route: Route<'c>,
     /// Why the progress file or the chosen syllabus could not be used, if so.
     notes: Vec<String>,
 }
@@ -59,15 +58,22 @@ fn promise_badge(verdict: Option<&Verdict>) -> Badge {
 }
 
 impl<'c> ProgressView<'c> {
-    pub(super) fn load(context: &'c Context) -> Self {
-        let (progress, note) = Progress::load(&context.root);
-        let score = Score::of(&context.course, &progress, &Sources::now(&context.root, &context.course));
-        let (followed, syllabus_note) = Followed::or_note(context);
-        ProgressView { context, progress, score, followed, notes: note.into_iter().chain(syllabus_note).collect() }
+    /// `syllabus_note` says why the chosen syllabus could not be used, if so.
+    pub(super) fn load(
+        context: &'c Context,
+        followed: Option<&'c Followed<'c>>,
+        syllabus_note: Option<String>,
+    ) -> Self {
+        let (route, note) = Route::load(context, followed);
+        ProgressView { context, route, notes: note.into_iter().chain(syllabus_note).collect() }
+    }
+
+    fn progress(&self) -> &Progress {
+        self.route.progress()
     }
 
     fn syllabus(&self) -> Option<SyllabusView<'_, 'c>> {
-        self.followed.as_ref().map(|followed| SyllabusView { followed, progress: &self.progress })
+        self.route.followed().map(|followed| SyllabusView { followed, route: &self.route })
     }
 
     /// The page at `path`, with the learner's progress in its bar and below its text.
@@ -90,35 +96,23 @@ impl<'c> ProgressView<'c> {
 
     /// Whether the learner's syllabus has a part of the exercise, and that part has passed.
     fn passes_for_syllabus(&self, exercise: &Exercise) -> bool {
-        self.followed.as_ref().is_some_and(|followed| followed.is_done(&exercise.id, &self.progress))
-            && !self.progress.passed(&exercise.id)
-    }
-
-    /// The stage to work on. An exercise has none once the syllabus asks no more of it.
-    fn current_stage<'e>(&self, exercise: &'e Exercise) -> Option<Staged<'e>> {
-        self.progress.current_stage(exercise).filter(|_| !self.passes_for_syllabus(exercise))
+        self.route.is_done(&exercise.id) && !self.progress().passed(&exercise.id)
     }
 
     /// The stages of an exercise, without those that the syllabus skips.
     fn stages<'e>(&self, exercise: &'e Exercise) -> impl Iterator<Item = Staged<'e>> + use<'e> {
-        let stop = self.followed.as_ref().and_then(|followed| followed.stop(&exercise.id));
-        exercise.staged().take(stop.filter(|_| !self.progress.passed(&exercise.id)).map_or(usize::MAX, |it| it.number))
-    }
-
-    /// The exercise to work on, in the learner's syllabus or else in the course.
-    fn exercise_to_do(&self) -> Option<(&Chapter, &Exercise)> {
-        match &self.followed {
-            Some(followed) => followed.next(&self.progress).map(|next| (next.task.chapter, next.task.exercise)),
-            None => self.progress.current_exercise(&self.context.course),
-        }
+        let stop = self.route.followed().and_then(|followed| followed.stop(&exercise.id));
+        exercise
+            .staged()
+            .take(stop.filter(|_| !self.progress().passed(&exercise.id)).map_or(usize::MAX, |it| it.number))
     }
 
     /// A link to the next exercise, and a button that opens a panel with all of the learner's progress.
     fn in_bar(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
         html! {
-            @if let Some((chapter, next)) = self.exercise_to_do() {
+            @if let Some(Next { chapter, exercise: next, .. }) = self.route.next() {
                 // The opening of a page belongs to its first stage.
-                @let stage = self.current_stage(next).filter(|stage| stage.number > 1);
+                @let stage = self.route.stage(next).filter(|stage| stage.number > 1);
                 span.up-next {
                     "Next for you: "
                     a href={ (address(chapter, Some(next))) @if let Some(stage) = stage { "#" (stage.stage.name) } } { (next.id) }
@@ -136,7 +130,7 @@ impl<'c> ProgressView<'c> {
                 @if let Some((chapter, exercise)) = here.zip(exercise) {
                     p {
                         a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) }
-                        @if let Some(stage) = self.current_stage(exercise) {
+                        @if let Some(stage) = self.route.stage(exercise) {
                             a href={ "#" (stage.stage.name) } { "You are at " (stage.heading()) }
                         }
                     }
@@ -152,7 +146,7 @@ impl<'c> ProgressView<'c> {
         html! {
             ol.chapters {
                 @for (number, chapter) in (1..).zip(&course.chapters) {
-                    @let passed = self.score.chapter_passes(chapter);
+                    @let passed = self.route.chapter_passes(chapter);
                     @let label = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
                     li {
                         a.kept[passed] href=(address(chapter, None)) title=(label) aria-label=(label) aria-current=[is_here(chapter).then_some("true")] {
@@ -163,7 +157,7 @@ impl<'c> ProgressView<'c> {
             }
             p {
                 span { (self.next_exercise()) }
-                span { (self.score.chapters_passed) " of " (course.chapters.len()) " chapters passed" }
+                span { (self.route.chapters_passed()) " of " (course.chapters.len()) " chapters passed" }
             }
             @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
         }
@@ -171,8 +165,10 @@ impl<'c> ProgressView<'c> {
 
     /// The learner's position in the course.
     fn next_exercise(&self) -> Markup {
-        match self.progress.current_exercise(&self.context.course) {
-            Some((chapter, next)) => html! { "Next for you: " a href=(address(chapter, Some(next))) { (next.id) } },
+        match self.route.next() {
+            Some(Next { chapter, exercise: next, .. }) => {
+                html! { "Next for you: " a href=(address(chapter, Some(next))) { (next.id) } }
+            }
             None => html! { "Every exercise passes." },
         }
     }
@@ -182,7 +178,7 @@ impl<'c> ProgressView<'c> {
             ul.exercises {
                 @for exercise in &chapter.exercises {
                     @let Badge(class, sign, words) = self.badge(chapter, exercise);
-                    @let changed = if self.has_changed(exercise) { ", changed since" } else { "" };
+                    @let changed = if self.route.is_edited(&exercise.id) { ", changed since" } else { "" };
                     @let label = format!("{}: {words}{changed}", exercise.id);
                     @let is_here = here.is_some_and(|here| here.id == exercise.id);
                     li {
@@ -198,7 +194,7 @@ impl<'c> ProgressView<'c> {
     fn badge(&self, chapter: &Chapter, exercise: &Exercise) -> Badge {
         let id = &exercise.id;
         let is_begun = |text: String| stub::is_begun(&self.context.root, chapter, id, &text);
-        match self.progress.status(id) {
+        match self.progress().status(id) {
             _ if self.passes_for_syllabus(exercise) => Badge("kept", "✓", "passed as far as your syllabus asks"),
             ExerciseStatus::Passed => PASSED,
             ExerciseStatus::Failed => Badge("broken", "✗", "failed"),
@@ -216,22 +212,16 @@ impl<'c> ProgressView<'c> {
         Sources::one(&self.context.root, &self.context.course, id)
     }
 
-    /// Whether the source on disk has changed since the last complete check.
-    fn has_changed(&self, exercise: &Exercise) -> bool {
-        let last = self.progress.entry(&exercise.id).last.filter(|last| last.status != ExerciseStatus::NotStarted);
-        last.is_some_and(|last| last.source != self.source_fingerprint(&exercise.id))
-    }
-
     /// `7 of 9 kept`, or else the exercise's status.
     fn headline(&self, chapter: &Chapter, exercise: &Exercise) -> String {
-        let promises = self.progress.entry(&exercise.id).promises;
+        let promises = self.progress().entry(&exercise.id).promises;
         let is_asked = |check: &&Check| {
             check.stage.as_ref().is_none_or(|name| self.stages(exercise).any(|it| it.stage.name == *name))
         };
         let asked: Vec<&Check> = exercise.checks.iter().filter(is_asked).collect();
         let verdicts = asked.iter().filter_map(|check| promises.get(&check.name));
         let kept = verdicts.filter(|verdict| verdict.status == CheckStatus::Holds).count();
-        let changed = if self.has_changed(exercise) { ", and the file has changed since" } else { "" };
+        let changed = if self.route.is_edited(&exercise.id) { ", and the file has changed since" } else { "" };
         match promises.is_empty() {
             true => format!("{}{changed}", self.badge(chapter, exercise).2),
             false => format!("{kept} of {} kept{changed}", asked.len()),
@@ -240,9 +230,9 @@ impl<'c> ProgressView<'c> {
 
     /// The line above the promises of a stage: a link to its section, how it stands, and its points.
     fn stage_heading(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
-        let is_kept = |check: &&Check| self.progress.holds(&stage.exercise.id, &check.name);
+        let is_kept = |check: &&Check| self.progress().holds(&stage.exercise.id, &check.name);
         let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
-        let is_current = self.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number);
+        let is_current = self.route.stage(stage.exercise).is_some_and(|it| it.number == stage.number);
         let Badge(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
             true => PASSED,
             false if is_current => CURRENT,
@@ -259,7 +249,7 @@ impl<'c> ProgressView<'c> {
 
     fn promises(&self, chapter: &Chapter, exercise: &Exercise) -> Markup {
         let id = &exercise.id;
-        let entry = self.progress.entry(&exercise.id);
+        let entry = self.progress().entry(&exercise.id);
         let source = self.source_fingerprint(id);
         // If all verdicts are about one version of the source, one sentence says whether that is the current one.
         let is_mixed =
@@ -310,7 +300,7 @@ impl<'c> ProgressView<'c> {
                     " That check did not save the verdict of each promise; the next one will."
                 }
             }
-            @if self.has_changed(exercise) { p.unsure { strong { "Your file has changed since that check." } } }
+            @if self.route.is_edited(&exercise.id) { p.unsure { strong { "Your file has changed since that check." } } }
         }
     }
 

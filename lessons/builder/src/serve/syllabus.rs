@@ -1,9 +1,9 @@
 //! What is inserted into a page for a learner who follows a syllabus: its weeks, its next stage, and where it stops.
 
 use maud::{Markup, html};
-use xtask::course::progress::Progress;
+use xtask::course::route::{Next, Reason, Route};
 use xtask::course::syllabus::{Followed, Position, Task};
-use xtask::course::{Exercise, Staged};
+use xtask::course::{Chapter, Exercise, Staged};
 use xtask::show::syllabus::how_far;
 
 use super::markup::{address, with_code};
@@ -11,7 +11,7 @@ use super::markup::{address, with_code};
 /// A syllabus, and the learner's results.
 pub(super) struct SyllabusView<'v, 'c> {
     pub followed: &'v Followed<'c>,
-    pub progress: &'v Progress,
+    pub route: &'v Route<'c>,
 }
 
 impl<'c> SyllabusView<'_, 'c> {
@@ -21,9 +21,9 @@ impl<'c> SyllabusView<'_, 'c> {
         html! {
             ol.weeks {
                 @for week in &self.followed.syllabus.weeks {
-                    @let is_done = week.is_done(self.progress);
+                    @let is_done = week.is_done(self.route.progress());
                     @let label = format!("{}, {}: {}", week.label(), week.subject(), if is_done { "passed" } else { "not passed yet" });
-                    @let open = week.tasks.iter().find(|task| !task.is_done(self.progress));
+                    @let open = week.tasks.iter().find(|task| !task.is_done(self.route.progress()));
                     @if let Some(task) = open.or(week.tasks.first()) {
                         li {
                             a.kept[is_done] href=(address(task.chapter, Some(task.exercise))) title=(label) aria-label=(label) aria-current=[week.tasks.iter().any(is_here).then_some("true")] {
@@ -35,23 +35,24 @@ impl<'c> SyllabusView<'_, 'c> {
             }
             p {
                 span {
-                    @match self.followed.next(self.progress) {
-                        Some(next) => { "Next for you: " (self.next_stage(next.task)) }
+                    @match self.route.next() {
+                        Some(next) => { "Next for you: " (self.next_stage(next)) }
                         None => { "You have finished your syllabus. " code { "cargo xtask check" } " says how to go on." }
                     }
                 }
-                span { (how_far(self.followed, self.progress)) }
+                span { (how_far(self.followed, self.route.progress())) }
             }
         }
     }
 
-    fn next_stage(&self, task: &Task<'c>) -> Markup {
-        let stage = self.followed.current_stage(task.exercise, self.progress);
-        let pages = self.followed.syllabus.guide.pages_before(&task.exercise.id).iter();
+    fn next_stage(&self, Next { chapter, exercise, reason, .. }: Next<'c>) -> Markup {
+        let stage = self.route.stage(exercise);
+        let is_new = matches!(reason, Reason::Task(position) if !position.task.is_begun(self.route.progress()));
+        let pages = self.followed.syllabus.guide.pages_before(&exercise.id).iter();
         html! {
-            @for page in pages.filter(|_| !task.is_begun(self.progress)) { a href={ "/" (page) ".html" } { (page) } ", then " }
-            a href=(address_of_stage(task, stage)) {
-                (task.exercise.id) @if let Some(stage) = stage { ", stage " (stage.number) }
+            @for page in pages.filter(|_| is_new) { a href={ "/" (page) ".html" } { (page) } ", then " }
+            a href=(address_of_stage(chapter, exercise, stage)) {
+                (exercise.id) @if let Some(stage) = stage { ", stage " (stage.number) }
             }
         }
     }
@@ -60,7 +61,8 @@ impl<'c> SyllabusView<'_, 'c> {
     fn neighbours(&self, exercise: &Exercise) -> Option<[Option<Position<'_, 'c>>; 2]> {
         let all = self.followed.positions();
         let places = || (0..all.len()).filter(|place| all[*place].task.exercise.id == exercise.id);
-        let place = places().find(|place| !all[*place].task.is_done(self.progress)).or_else(|| places().next_back())?;
+        let place =
+            places().find(|place| !all[*place].task.is_done(self.route.progress())).or_else(|| places().next_back())?;
         let is_other = |position: &&Position<'_, '_>| position.task.exercise.id != exercise.id;
         Some([all[..place].iter().rfind(is_other).copied(), all[place..].iter().find(is_other).copied()])
     }
@@ -68,7 +70,7 @@ impl<'c> SyllabusView<'_, 'c> {
     /// The page of an exercise with a note where the syllabus stops, and with the syllabus's order in its last links.
     pub fn mark(&self, exercise: &Exercise, page: String) -> String {
         let Some([before, after]) = self.neighbours(exercise) else { return page };
-        let link = |position: Position<'_, '_>| address_of_stage(position.task, position.task.staged().next());
+        let link = |Position { task, .. }| address_of_stage(task.chapter, task.exercise, task.staged().next());
         let why = self.followed.syllabus.guide.after.get(&exercise.id);
         let onward = html! {
             @if let Some(why) = why { " " (with_code(why)) }
@@ -105,7 +107,7 @@ impl<'c> SyllabusView<'_, 'c> {
 }
 
 /// The opening of a page belongs to its first stage.
-fn address_of_stage(task: &Task<'_>, stage: Option<Staged<'_>>) -> String {
+fn address_of_stage(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
     let section = stage.filter(|stage| stage.number > 1).map(|stage| format!("#{}", stage.stage.name));
-    address(task.chapter, Some(task.exercise)) + &section.unwrap_or_default()
+    address(chapter, Some(exercise)) + &section.unwrap_or_default()
 }

@@ -1,10 +1,10 @@
 //! The learner's score: how many chapters pass with the code as it is on the disk.
 //!
-//! `check`, `watch`, `list` and the book all show this one, whatever the last command has checked.
+//! It is the same whatever the last command has checked. Screens get it from a [`Route`](crate::course::route::Route).
 
 use std::collections::BTreeSet;
 
-use report::CheckStatus;
+use report::{CheckStatus, ExerciseStatus};
 use serde::Serialize;
 
 use super::{Progress, Sources};
@@ -21,6 +21,28 @@ pub struct Score {
     passed: BTreeSet<String>,
 }
 
+impl Progress {
+    /// Whether a run of only some checks, with another seed for example, has found a failure in code that had passed.
+    fn is_refuted(&self, id: &str, sources: &Sources) -> bool {
+        let Some(entry) = self.exercises.get(id).filter(|_| self.passed(id)) else { return false };
+        entry.promises.values().any(|it| it.status != CheckStatus::Holds && sources.get(id) == Some(&it.source))
+    }
+
+    /// The same results, but an exercise whose pass is [refuted](Progress::is_refuted) has failed.
+    pub(crate) fn without_refuted_passes(&self, course: &Course, sources: &Sources) -> Progress {
+        let mut progress = self.clone();
+        let exercises = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
+        for exercise in exercises.filter(|exercise| self.is_refuted(&exercise.id, sources)) {
+            let held = exercise.checks.iter().filter(|check| self.holds(&exercise.id, &check.name));
+            if let Some(last) = progress.exercises.get_mut(&exercise.id).and_then(|entry| entry.last.as_mut()) {
+                last.status = ExerciseStatus::Failed;
+                last.points.earned = held.map(|check| check.points).sum();
+            }
+        }
+        progress
+    }
+}
+
 impl Score {
     /// The score of these sources.
     pub fn of(course: &Course, progress: &Progress, sources: &Sources) -> Score {
@@ -28,13 +50,11 @@ impl Score {
         let exercises =
             course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |it| (chapter, it)));
         for (chapter, exercise) in exercises.filter(|(_, exercise)| progress.passed(&exercise.id)) {
-            let entry = progress.entry(&exercise.id);
-            let is_current = |source: &str| sources.get(&exercise.id) == Some(source);
-            // A later run of only some checks, with another seed for example, may have found a failure.
-            if entry.promises.values().any(|it| it.status != CheckStatus::Holds && is_current(&it.source)) {
+            if progress.is_refuted(&exercise.id, sources) {
                 continue;
             }
-            if entry.last.is_some_and(|last| is_current(&last.source)) {
+            let last = progress.entry(&exercise.id).last;
+            if last.is_some_and(|last| sources.get(&exercise.id).is_none_or(|now| now == last.source)) {
                 score.passed.insert(exercise.id.clone());
             } else if progress.needs(chapter, exercise) {
                 score.changed.push(exercise.id.clone());

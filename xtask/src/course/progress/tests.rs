@@ -3,6 +3,8 @@ use testkit::Scratch;
 
 use super::stored::{LIMIT, parse};
 use super::*;
+use crate::course::lookup::Pair;
+use crate::course::route::Route;
 
 pub(crate) fn course() -> Course {
     let text = r#"
@@ -53,6 +55,10 @@ pub(crate) fn staged_course() -> Course {
     course
 }
 
+fn next_of<'c>(course: &'c Course, progress: &Progress) -> Option<Pair<'c>> {
+    Route::new(course, None, progress, &Sources::default()).next().map(|next| (next.chapter, next.exercise))
+}
+
 fn after(mut progress: Progress, mut summary: Summary) -> Progress {
     summary.chapters[0].exercises[0].points = Points { earned: 2, possible: 7 };
     progress.take(&staged_course(), &Sources::default(), &Sources::default(), &summary, 1);
@@ -83,13 +89,13 @@ fn a_warm_up_comes_first_only_for_who_has_begun_nothing_else() {
     let mut course = course();
     (course.chapters[0].exercises[0].warm_up, course.chapters[0].exercises[0].further) = (true, true);
     let mut progress = Progress::default();
-    assert_eq!(progress.current_exercise(&course).unwrap().1.id, "first");
+    assert_eq!(next_of(&course, &progress).unwrap().1.id, "first");
     for (status, next) in [(CheckStatus::Violated, Some("second")), (CheckStatus::Holds, None)] {
         progress.take(&course, &Sources::default(), &Sources::default(), &summary("second", &[("r", status)]), 1);
-        assert_eq!(progress.current_exercise(&course).map(|(_, it)| it.id.as_str()), next);
+        assert_eq!(next_of(&course, &progress).map(|(_, it)| it.id.as_str()), next);
     }
     course.chapters[0].exercises[0].further = false;
-    assert_eq!(progress.current_exercise(&course).unwrap().1.id, "first", "unless its chapter needs it");
+    assert_eq!(next_of(&course, &progress).unwrap().1.id, "first", "unless its chapter needs it");
 }
 
 pub(crate) const BOTH: [(&str, CheckStatus); 2] = [("p", CheckStatus::Holds), ("q", CheckStatus::Holds)];
@@ -182,7 +188,7 @@ fn chapters_passed(course: &Course, progress: &Progress) -> usize {
 fn the_exercise_at_hand_is_the_first_that_has_not_passed() {
     let course = course();
     let mut progress = Progress::default();
-    let at_hand = |progress: &Progress| progress.current_exercise(&course).map(|(_, exercise)| exercise.id.clone());
+    let at_hand = |progress: &Progress| next_of(&course, progress).map(|(_, exercise)| exercise.id.clone());
     assert_eq!(at_hand(&progress).as_deref(), Some("first"));
     progress.take(&course, &Sources::default(), &Sources::default(), &summary("first", &BOTH), 7);
     assert_eq!(at_hand(&progress).as_deref(), Some("second"));
@@ -203,7 +209,7 @@ fn a_chapter_passes_without_what_goes_further_and_that_comes_last() {
     let mut course = course();
     let mut progress = Progress::default();
     course.chapters[0].exercises[0].further = true;
-    let at_hand = |progress: &Progress| progress.current_exercise(&course).map(|(_, exercise)| exercise.id.clone());
+    let at_hand = |progress: &Progress| next_of(&course, progress).map(|(_, exercise)| exercise.id.clone());
     assert_eq!(at_hand(&progress).as_deref(), Some("second"));
     let sources = Sources::default();
     progress.take(&course, &sources, &sources, &summary("second", &[("r", CheckStatus::Holds)]), 7);

@@ -21,7 +21,7 @@ pub struct Guide {
     /// The text for a learner who has not begun yet.
     pub opening: String,
     /// By exercise id: how that exercise leads to the next one. By chapter id: what a learner is able to do after
-    /// passing the chapter.
+    /// passing the chapter. In the guide of the whole course, also by stage (`raft/elect`): what to say when it passes.
     pub after: BTreeMap<String, String>,
     /// By exercise id: the pages to read before its lesson, such as `processes`. A syllabus with this table
     /// does not need the introduction and the chapters' pages.

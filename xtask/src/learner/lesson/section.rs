@@ -1,7 +1,6 @@
 //! One section of a chapter's page, such as `ch02/in_brief`.
 
-use crate::course::progress::Progress;
-use crate::course::syllabus::Followed;
+use crate::course::route::Route;
 use crate::course::{Chapter, Exercise, Staged};
 use crate::show::typeset::render::{self, Page, Section};
 use crate::system::printed::sanitize;
@@ -30,27 +29,19 @@ fn unknown(chapter: &Chapter, page: &Page, id: &str) -> Failure {
 }
 
 /// The exercise with which a reader of this chapter goes on, if it has one for them.
-pub(super) fn next_in<'c>(
-    context: &'c Context,
-    followed: Option<&Followed<'c>>,
-    chapter: &'c Chapter,
-    progress: &Progress,
-) -> Option<&'c Exercise> {
-    if let Some(followed) = followed {
-        return followed
-            .next(progress)
-            .filter(|next| next.task.chapter.id == chapter.id)
-            .map(|next| next.task.exercise);
-    }
-    let current = progress.current_exercise(&context.course).filter(|(its, _)| its.id == chapter.id);
-    current
-        .map(|(_, exercise)| exercise)
-        .or_else(|| chapter.needed(|id| progress.passed(id)).into_iter().find(|it| !progress.passed(&it.id)))
+pub(super) fn next_in<'a>(route: &Route<'a>, chapter: &'a Chapter) -> Option<&'a Exercise> {
+    let next = route.next().filter(|next| next.chapter.id == chapter.id).map(|next| next.exercise);
+    if route.followed().is_some() { next } else { next.or_else(|| route.to_do(chapter).first().copied()) }
 }
 
 /// The lines below a section.
-pub(super) fn way_on(context: &Context, chapter: &Chapter, next: Option<&Exercise>, progress: &Progress) -> String {
-    let lesson = |it: &Exercise| progress.stage_to_work_on(it).map_or_else(|| it.id.clone(), Staged::target);
+pub(super) fn way_on<'a>(
+    context: &Context,
+    chapter: &Chapter,
+    next: Option<&'a Exercise>,
+    route: &Route<'a>,
+) -> String {
+    let lesson = |it: &'a Exercise| route.stage(it).map_or_else(|| it.id.clone(), Staged::target);
     let next = next.map_or_else(|| "check".to_owned(), |exercise| format!("lesson {}", lesson(exercise)));
     let whole = context.paint.dim(&format!("The whole chapter: cargo xtask lesson {}", chapter.id));
     format!("{whole}\nNext:              cargo xtask {next}")

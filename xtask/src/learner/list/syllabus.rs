@@ -5,19 +5,21 @@ use report::ExerciseStatus;
 use super::{Look, Row, State, row, stage_row};
 use crate::Context;
 use crate::course::progress::Progress;
+use crate::course::route::Route;
 use crate::course::syllabus::{Followed, Task, Week};
 use crate::system::files;
 
 /// A row for each week and task, and for each stage of the next task.
-pub(super) fn rows(context: &Context, followed: &Followed<'_>, progress: &Progress) -> Vec<Row> {
+pub(super) fn rows<'a>(context: &Context, followed: &'a Followed<'a>, route: &Route<'a>) -> Vec<Row> {
+    let progress = route.progress();
     let next = followed.next(progress);
     let mut rows = Vec::new();
     for week in &followed.syllabus.weeks {
         rows.push(heading(week, progress, next.is_some_and(|next| next.week.number == week.number)));
         for task in &week.tasks {
-            rows.push(task_row(context, task, progress));
+            rows.push(task_row(context, task, route));
             if next.is_some_and(|next| std::ptr::eq(next.task, task)) {
-                rows.extend(task.staged().map(|stage| stage_row(stage, progress)));
+                rows.extend(task.staged().map(|stage| stage_row(stage, route)));
             }
         }
     }
@@ -34,7 +36,8 @@ fn heading(week: &Week<'_>, progress: &Progress, is_next: bool) -> Row {
 }
 
 /// The row of the exercise, with the state and the points of the task's stages.
-fn task_row(context: &Context, task: &Task<'_>, progress: &Progress) -> Row {
+fn task_row<'a>(context: &Context, task: &Task<'a>, route: &Route<'a>) -> Row {
+    let progress = route.progress();
     let state = match State::of(&context.root, task.chapter, task.exercise, progress) {
         _ if task.is_done(progress) => State::Of(ExerciseStatus::Passed),
         // The check has stopped before these stages, so nothing says whether they are written.
@@ -42,7 +45,7 @@ fn task_row(context: &Context, task: &Task<'_>, progress: &Progress) -> Row {
         State::NotChecked if task.is_begun(progress) => State::Of(ExerciseStatus::Failed),
         state => state,
     };
-    let whole = row(&context.root, &context.course, (task.chapter, task.exercise), state, progress, files::now_s());
+    let whole = row(&context.root, (task.chapter, task.exercise), state, route, files::now_s());
     let points = task.points(progress);
     let points = format!("{}/{}", points.earned, points.possible);
     Row { id: whole.id + &task.part(), remark: "", points, ..whole }

@@ -13,25 +13,23 @@ impl Watch<'_> {
         let always = [('c', "check"), ('l', "list"), ('a', "run all"), ('r', "reset")].map(Some);
         let keys = match self.model.view() {
             View::Question => return vec![('y', "yes, put the stub back"), ('n', "no")],
-            View::List => vec![Some(('l', "back")), next, Some(('a', "run all"))],
-            View::Solution => vec![Some(('s', "back")), next],
-            View::FinePrint => vec![Some(('f', "back")), lesson],
+            View::List => vec![next, Some(('a', "run all"))],
+            View::Solution => vec![next],
+            View::FinePrint => vec![lesson],
             View::Lesson(page) => {
-                let has_page_after = self.reader.has_page_after(page);
-                let turn = match (has_text_below, has_page_after) {
-                    (true, _) => "read on",
-                    (false, true) => "next page",
-                    (false, false) => "back",
+                let turn = match (has_text_below, self.reader.has_page_after(page)) {
+                    (true, _) => Some((LESSON_KEY, "read on")),
+                    (false, true) => Some((LESSON_KEY, "next page")),
+                    (false, false) => None,
                 };
-                let goes_on = has_text_below || has_page_after;
-                let back = goes_on.then_some(('c', "back to the check"));
                 let fine_print = (!self.pair().1.stages.is_empty()).then_some(('f', "fine print and types"));
-                vec![Some((LESSON_KEY, turn)), back, fine_print]
+                vec![turn, fine_print]
             }
             _ if !self.model.passes() => [&[next, lesson, hint][..], &always].concat(),
             _ if self.has_solutions => [&[next, Some(('s', "solution")), lesson][..], &always, &[hint]].concat(),
             _ => [&[next, lesson][..], &always].concat(),
         };
-        keys.into_iter().flatten().chain([('q', "quit")]).collect()
+        let leave = if matches!(self.model.view(), View::Result | View::Hint) { "quit" } else { "back to the check" };
+        keys.into_iter().flatten().chain([('q', leave)]).collect()
     }
 }

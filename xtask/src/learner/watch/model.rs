@@ -44,7 +44,7 @@ pub enum Key {
     Yes,
     /// The solution, where the exercise passes.
     Solution,
-    /// Leave; in a question it means no.
+    /// Leave. As in a pager, it only closes a page that is open, and in a question it means no.
     Quit,
     /// Up or down through a long page.
     Scroll(Scroll),
@@ -137,7 +137,7 @@ pub struct Model {
     optional: Vec<usize>,
     /// The indices of those that a syllabus still asks for, in its order; none without a syllabus.
     way: Option<Vec<usize>>,
-    /// The index of the next exercise, if it is not the next required one.
+    /// The index of the exercise that follows the current one, without a syllabus.
     detour: Option<usize>,
     /// How many pages there are to read.
     pages: usize,
@@ -196,7 +196,7 @@ impl Model {
         }
     }
 
-    /// Says which exercise follows the current one without a syllabus, if that is not the next required one.
+    /// Says which exercise follows the current one without a syllabus. With none, that is the next one that is open.
     pub fn detour_to(&mut self, id: Option<&str>) {
         self.detour = self.exercises.iter().position(|(known, _)| Some(known.as_str()) == id);
     }
@@ -324,6 +324,7 @@ impl Model {
                 self.view = View::Result;
                 self.request(if key == Key::All { Scope::All } else { Scope::One })
             }
+            Key::Quit if !matches!(self.view, View::Result | View::Hint) => self.turn_to(View::Result),
             Key::Quit => vec![Action::Quit],
             Key::Scroll(scroll) => vec![Action::Scroll(scroll), Action::Draw],
             Key::Next | Key::Yes | Key::Solution | Key::Interrupt | Key::Other => Vec::new(),

@@ -67,18 +67,18 @@ impl Watch<'_> {
         }
     }
 
-    /// After a chapter, its text and its practice. Otherwise what comes first, the lesson of the stage at hand, and that of
+    /// After a chapter, its practice and its text. Otherwise what comes first, the lesson of the stage at hand, and that of
     /// an earlier stage whose promise is broken.
     fn pages(&self) -> Vec<String> {
         let root = &self.context.root;
         let (chapter, exercise) = self.pair();
-        let ends_chapter = guide::ends_chapter(self.guide(), chapter, exercise, &self.progress);
+        let route = self.route();
+        let ends_chapter = guide::completes_chapter(self.guide(), (chapter, exercise), &route);
         if let Some(text) = chapter_page::text(root, chapter).filter(|_| ends_chapter) {
-            return [text].into_iter().chain(chapter_page::practice(root, chapter)).collect();
+            return chapter_page::practice(root, chapter).into_iter().chain([text]).collect();
         }
         let before = if self.reader.unread.is_empty() { self.before() } else { self.reader.unread.clone() };
-        let stages = [self.progress.stage_to_work_on(exercise), self.last_stage()];
-        let stage = stages.into_iter().flatten().min_by_key(|stage| stage.number);
+        let stage = route.stage(exercise).or(self.last_stage());
         let own = stage.map_or_else(|| exercise.id.clone(), Staged::target);
         before.iter().map(|it| it.target().to_owned()).chain([own]).chain(self.result.earlier_lesson.clone()).collect()
     }

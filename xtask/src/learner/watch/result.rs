@@ -54,7 +54,7 @@ impl Watch<'_> {
                     title: Some(view.title()),
                     points: format!("{} {}", view.points(), paint.dim(&format!("({took})"))),
                     status: String::new(),
-                    body: view.body(COMPILER_LINES),
+                    body: view.body_for_a_screen(COMPILER_LINES),
                     next: lesson.unwrap_or_default() + &edit,
                     earlier_lesson: view.earlier_stage().map(Staged::target),
                 };
@@ -68,7 +68,7 @@ impl Watch<'_> {
         let request = request(&self.context, &[]).expect("no target is wrong when there is none");
         let status = format!("The whole course, checked in {took}.");
         let show = |summary: &Summary| match &self.followed {
-            Some(followed) => show::syllabus::summary(&self.context, &request, summary, standing, followed),
+            Some(followed) => show::summary_on_a_syllabus(&self.context, &request, summary, standing, followed),
             None => show::summary(&self.context, &request, summary, Some(standing)),
         };
         let body = no_verdict::with_results(&self.context, summary, unjudged, Some(standing), show);
@@ -79,7 +79,7 @@ impl Watch<'_> {
 
     fn body(&self, result: &ExerciseResult) -> Body {
         let paint = self.context.paint;
-        let details = show::story_and_verdicts(&self.context, result);
+        let details = show::at_a_glance(&self.context, result);
         match result.status {
             ExerciseStatus::Passed => {
                 let solution = format!("   {} the reference solution beside yours", paint.strong("s"));
@@ -98,12 +98,13 @@ impl Watch<'_> {
     /// What there is to say when an exercise passes, and maybe its chapter with it.
     pub(super) fn achieved(&self, (chapter, exercise): Pair<'_>, pointer: Pointer) -> String {
         let mut told = guide::after_exercise(&self.context, self.guide(), exercise);
-        if guide::ends_chapter(self.guide(), chapter, exercise, &self.progress) {
-            told += &guide::after_chapter(&self.context, self.guide(), chapter, &self.progress, pointer);
-            if self.followed.is_none() && self.progress.has_completed(&self.context.course) {
+        let route = self.route();
+        if guide::completes_chapter(self.guide(), (chapter, exercise), &route) {
+            told += &guide::after_chapter(&self.context, self.guide(), chapter, route.progress(), pointer);
+            if self.followed.is_none() && route.is_complete() {
                 // It comes first, so that it is in view.
-                let ending = show::ending::completed(&self.context, self.guide(), &self.progress);
-                told = ending + &show::ending::finale(&self.context, &self.progress) + &told;
+                let ending = show::ending::completed(&self.context, self.guide(), route.progress());
+                told = ending + &show::ending::way_on(&self.context, &route) + &told;
             }
         }
         told

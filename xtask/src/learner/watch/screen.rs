@@ -190,7 +190,7 @@ mod tests {
             events: "1  a\n2  b\n3  c\n4  d ◀\n".to_owned(),
             states: "\n".to_owned(),
             verdict: "✗ Broken promise\n  It broke.\n".to_owned(),
-            is_task: false,
+            ..Body::default()
         };
         let expected = [
             "flaky_rpc, stage 1 of 6: Ask once             1 of 21 points",

@@ -4,14 +4,9 @@ use report::Summary;
 
 use super::Watch;
 use super::model::Scope;
-use crate::course::progress::Progress;
-use crate::course::syllabus::{Followed, Guide};
+use crate::course::route::Route;
+use crate::course::syllabus::Guide;
 use crate::course::{Staged, lookup, target};
-
-/// The exercise to open with: the next one of the syllabus, or its last if all are done.
-pub(super) fn first_exercise<'c>(followed: &Followed<'c>, progress: &Progress) -> Option<&'c str> {
-    followed.next(progress).or_else(|| followed.previous(progress)).map(|position| position.task.exercise.id.as_str())
-}
 
 impl Watch<'_> {
     /// The guide of the way that the learner is on.
@@ -19,14 +14,14 @@ impl Watch<'_> {
         self.followed.as_ref().map_or(&self.course_guide, |followed| &followed.syllabus.guide)
     }
 
-    /// Tells the model which exercises the syllabus still asks for, or else where the route of the course makes a detour.
+    /// Tells the model where the route leads from the current exercise.
     pub(super) fn lead(&mut self) {
-        let Some(followed) = &self.followed else {
-            let detour = self.progress.detour_after(&self.context.course, self.model.exercise());
-            return self.model.detour_to(detour.map(|exercise| exercise.id.as_str()));
-        };
-        let open = followed.positions().into_iter().filter(|position| !position.task.is_done(&self.progress));
-        self.model.lead_along(open.map(|position| position.task.exercise.id.as_str()));
+        let route = Route::new(&self.context.course, self.followed.as_ref(), &self.progress, &self.recorded_sources);
+        if self.followed.is_some() {
+            self.model.lead_along(route.agenda().iter().map(|next| next.exercise.id.as_str()));
+        } else {
+            self.model.detour_to(route.after(self.model.exercise()).map(|exercise| exercise.id.as_str()));
+        }
     }
 
     /// What a run checks.

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseStatus, Summary};
 use testkit::Scratch;
 
-use crate::course::progress::{self, Progress, Sources};
+use crate::course::progress::{self, Sources};
+use crate::course::route::Route;
 use crate::course::source::Source;
 use crate::course::syllabus::Followed;
 use crate::course::target::{self, Part, Wanted};
@@ -84,13 +85,9 @@ impl Learner {
         let (standing, _) = progress::record(root, course, &Sources::now(root, course), &summary);
         let request = Request { stops: true, ..Request::new(selection, Source::Exercises) };
         match Followed::load(&self.context).unwrap() {
-            Some(followed) => show::syllabus::summary(&self.context, &request, &summary, &standing, &followed),
+            Some(followed) => show::summary_on_a_syllabus(&self.context, &request, &summary, &standing, &followed),
             None => show::summary(&self.context, &request, &summary, Some(&standing)),
         }
-    }
-
-    fn progress(&self) -> Progress {
-        Progress::load(&self.context.root).0
     }
 
     /// Both `check` and the commands that take the current exercise lead there. Returns what `check` prints.
@@ -99,13 +96,13 @@ impl Learner {
         let told = self.checks(targets);
         let next = told.lines().find(|line| line.starts_with("next: ") || line.contains("2. edit"));
         assert!(next.is_some_and(|line| line.ends_with(&format!("/{id}.rs"))), "not led to {id}:\n{told}");
-        assert_eq!(self.progress().current_exercise(&self.context.course).unwrap().1.id, id);
+        assert_eq!(Route::load(&self.context, None).0.next().unwrap().exercise.id, id);
         told
     }
 
-    /// Where `n` leads in `watch`, if not to the next required exercise.
-    fn detour_after(&self, id: &str) -> Option<&str> {
-        self.progress().detour_after(&self.context.course, id).map(|exercise| exercise.id.as_str())
+    /// Where `n` leads in `watch`.
+    fn after(&self, id: &str) -> Option<&str> {
+        Route::load(&self.context, None).0.after(id).map(|exercise| exercise.id.as_str())
     }
 }
 
@@ -116,10 +113,10 @@ fn a_newcomer_reads_the_opening_and_takes_both_warm_ups_before_the_first_require
         let mut learner = Learner::new();
         assert!(learner.is_led_to("warm", &[]).contains("1. read   cargo xtask lesson ch01/in_brief\n"));
         learner.solves("warm").is_led_to("eight", &targets("warm"));
-        assert_eq!(learner.detour_after("warm"), Some("eight"));
+        assert_eq!(learner.after("warm"), Some("eight"));
         let told = learner.solves("eight").is_led_to("rpc", &targets("eight"));
         assert!(told.matches(SOLVED).count() == 1 && !told.contains("in_brief"), "{told}");
-        assert_eq!(learner.detour_after("eight"), None);
+        assert_eq!(learner.after("eight"), Some("rpc"));
         assert!(!learner.is_led_to("rpc", &[]).contains(SOLVED));
     }
 }
@@ -143,7 +140,7 @@ fn who_has_begun_other_exercises_is_at_a_warm_up_only_while_working_on_it() {
     assert!(record.as_object_mut().unwrap().remove("last_edited").is_some());
     learner.scratch.write(".faultlines/progress.json", record.to_string());
     learner.is_led_to("rpc", &[]);
-    assert_eq!(learner.detour_after("warm"), None);
+    assert_eq!(learner.after("warm"), Some("rpc"));
     learner.writes("eight", CheckStatus::Violated).is_led_to("eight", &[]);
     learner.solves("rpc").is_led_to("lamport", &[]);
 }
@@ -156,10 +153,10 @@ fn who_takes_chapter_2_first_is_led_through_it_and_then_back() {
         learner.solves("warm").solves("eight").is_led_to("rpc", &[]);
         assert!(learner.checks(&["ch02"]).contains("first:  cargo xtask lesson ch02/in_brief (it opens the chapter)"));
         learner.solves("lamport").is_led_to("vector", &targets("lamport"));
-        assert_eq!(learner.detour_after("lamport"), None);
+        assert_eq!(learner.after("lamport"), Some("vector"));
         learner.is_led_to("vector", &[]);
         learner.solves("vector").is_led_to("rpc", &targets("vector"));
-        assert_eq!(learner.detour_after("vector"), Some("rpc"));
+        assert_eq!(learner.after("vector"), Some("rpc"));
     }
 }
 
@@ -174,8 +171,8 @@ fn an_exercise_that_was_given_up_does_not_pull_anybody_out_of_the_next_chapter()
 
 #[test]
 fn who_passes_a_chapter_is_told_what_they_can_do_and_is_led_to_the_next_opening() {
-    let passed = "✓ You have passed ch02: Title\n\nYou can order events.\n\n  its text:      cargo xtask lesson ch02\n  \
-                  its practice:  cargo xtask lesson ch02/practice\n  to go further: cut\n\nnext: ";
+    let passed = "✓ You have passed ch02: Title\n\nYou can order events.\n\n  its practice:  cargo xtask lesson ch02/practice\n  \
+                  its text:      cargo xtask lesson ch02\n  to go further: cut\n\nnext: ";
     for targets in [&[][..], &["ch02"], &["vector"]] {
         let mut learner = Learner::new();
         learner.solves("rpc").solves("lamport").checks(&[]);
@@ -236,7 +233,7 @@ fn the_course_ends_with_what_was_built_and_leads_on_through_its_finale() {
             "{told}"
         );
     }
-    assert_eq!(learner.detour_after("own"), Some("cut"));
+    assert_eq!(learner.after("own"), Some("cut"));
     assert!(!learner.solves("cut").is_led_to("pipe", &["cut"]).contains("completed"));
 }
 

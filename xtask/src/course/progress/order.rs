@@ -1,4 +1,7 @@
-//! The route through the whole course: which exercise comes next for a learner who follows no syllabus.
+//! The order in which a learner who follows no syllabus is led through the exercises. Screens get it from a
+//! [`Route`](crate::course::route::Route).
+
+use std::collections::BTreeSet;
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
@@ -6,31 +9,37 @@ use super::{Progress, Sources};
 use crate::course::lookup::Pair;
 use crate::course::{Chapter, Course, Exercise};
 
+/// The exercises that have not passed, the next one first.
+pub(crate) struct Order<'c> {
+    /// The warm-ups that are due, the exercise that the learner is working on, and the required ones.
+    pub first: Vec<Pair<'c>>,
+    /// The course's [finale](Course::finale), and then the other optional exercises.
+    pub rest: Vec<Pair<'c>>,
+}
+
 impl Progress {
-    /// The current exercise: a warm-up if one is due, or else the first required exercise that has not passed. The
-    /// [chapter at hand](Progress::chapter_at_hand) comes before the others. The optional exercises come last, and begin
-    /// with the course's [finale](Course::finale).
-    pub fn current_exercise<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
+    /// Among the required exercises, the [chapter at hand](Progress::chapter_at_hand) comes before the others, and an
+    /// exercise that is begun comes before a stub.
+    pub(crate) fn order<'c>(&self, course: &'c Course) -> Order<'c> {
         let at_hand = self.chapter_at_hand(course).map(|chapter| &chapter.id);
-        let open = pairs(course).filter(|(_, it)| !self.passed(&it.id) && !it.is_optional_warm_up());
-        let (needed, optional): (Vec<_>, Vec<_>) = open.partition(|(chapter, it)| self.needs(chapter, it));
-        let order = |chapter: &Chapter| course.chapters.iter().position(|it| it.id == chapter.id);
-        // Who has skipped a warm-up that the chapter needs comes back to it afterwards.
-        let rank = |(chapter, it): &Pair<'a>| (at_hand != Some(&chapter.id), order(chapter), it.warm_up);
-        self.warm_up_at_hand(course)
-            .or_else(|| needed.into_iter().min_by_key(rank))
-            .or_else(|| self.rest_of_the_finale(course).next())
-            .or_else(|| optional.into_iter().find(|(_, it)| !it.warm_up))
+        let open = || pairs(course).filter(|(_, it)| !self.passed(&it.id));
+        let in_work = open().find(|(_, it)| self.last_edited.as_ref() == Some(&it.id) && self.is_begun(&it.id));
+        let mut required = Vec::from_iter(open().filter(|(chapter, it)| self.needs(chapter, it)));
+        let number = |chapter: &Chapter| course.chapters.iter().position(|it| it.id == chapter.id);
+        // A learner who has skipped a warm-up that the chapter needs comes back to it afterwards.
+        required.sort_by_key(|(chapter, it)| {
+            (at_hand != Some(&chapter.id), !self.is_begun(&it.id), number(chapter), it.warm_up)
+        });
+        let mut listed = BTreeSet::new();
+        let mut is_new = |(_, exercise): &Pair<'c>| listed.insert(&exercise.id);
+        let first = in_work.into_iter().chain(self.warm_ups_due(course)).chain(required).filter(&mut is_new).collect();
+        let rest = self.rest_of_the_finale(course).chain(open().filter(|(_, it)| !it.warm_up)).filter(is_new).collect();
+        Order { first, rest }
     }
 
     /// Whether the exercise is among those that this learner [needs](Chapter::needed) for its chapter.
     pub fn needs(&self, chapter: &Chapter, exercise: &Exercise) -> bool {
         chapter.needed(|id| self.passed(id)).iter().any(|it| it.id == exercise.id)
-    }
-
-    /// Whether all chapters pass.
-    pub fn has_completed(&self, course: &Course) -> bool {
-        course.chapters.iter().all(|chapter| chapter.passes(|id| self.passed(id)))
     }
 
     /// The exercises of the [finale](Course::finale) that have not passed.
@@ -42,22 +51,6 @@ impl Progress {
     pub fn chapter_at_hand<'a>(&self, course: &'a Course) -> Option<&'a Chapter> {
         let (chapter, _) = course.exercise(self.last_edited.as_ref()?)?;
         (self.has_begun_required(chapter) && !chapter.passes(|id| self.passed(id))).then_some(chapter)
-    }
-
-    /// What follows the exercise `id`, where that is not simply the next required one: a newcomer's next warm-up, the
-    /// finale, or after a chapter that was taken early, the one that was left out for it.
-    pub fn detour_after<'a>(&self, course: &'a Course, id: &str) -> Option<&'a Exercise> {
-        let (chapter, exercise) = course.exercise(id)?;
-        if self.has_completed(course) {
-            return self.rest_of_the_finale(course).map(|(_, it)| it).find(|it| it.id != id);
-        }
-        if exercise.warm_up {
-            let later = pairs(course).map(|(_, it)| it).skip_while(|it| it.id != id).skip(1);
-            return later.filter(|_| self.is_newcomer(course)).find(|it| it.warm_up && !self.passed(&it.id));
-        }
-        let mut earlier = course.chapters.iter().take_while(|it| it.id != chapter.id);
-        let left_out = earlier.find_map(|it| it.required().next().filter(|_| !self.has_begun_required(it)));
-        left_out.filter(|_| chapter.passes(|id| self.passed(id)))
     }
 
     /// Whether a check has found anything but the stub in an exercise.
@@ -76,12 +69,13 @@ impl Progress {
 
     /// A newcomer takes the warm-ups in order, and is not sent back to one that they have left for a later one. Anybody
     /// else is at a warm-up only while they work on it.
-    fn warm_up_at_hand<'a>(&self, course: &'a Course) -> Option<Pair<'a>> {
-        let warm_ups: Vec<Pair<'a>> = pairs(course).filter(|(_, it)| it.warm_up).collect();
-        let is_open = |(_, it): &Pair<'a>| !self.passed(&it.id);
-        let edited = warm_ups.iter().copied().filter(is_open).find(|(_, it)| self.last_edited.as_ref() == Some(&it.id));
+    fn warm_ups_due<'c>(&self, course: &'c Course) -> Vec<Pair<'c>> {
+        if !self.is_newcomer(course) {
+            return Vec::new();
+        }
+        let warm_ups: Vec<Pair<'c>> = pairs(course).filter(|(_, it)| it.warm_up).collect();
         let reached = warm_ups.iter().rposition(|(_, it)| self.is_begun(&it.id)).unwrap_or(0);
-        edited.or_else(|| warm_ups[reached..].iter().copied().find(is_open).filter(|_| self.is_newcomer(course)))
+        warm_ups[reached..].iter().copied().filter(|(_, it)| !self.passed(&it.id)).collect()
     }
 
     /// Remembers what was edited for a run, before its results are taken. Edits in several chapters come from a checkout

@@ -38,6 +38,14 @@ pub fn resolve(context: &Context, targets: &[String], asked: Source) -> Result<(
     Ok((names, source.unwrap_or(Source::Exercises)))
 }
 
+/// The name that a target stands for, in a command that does not care whose code a path leads to.
+///
+/// # Errors
+/// If the target is a file, but not that of an exercise.
+pub fn name(context: &Context, target: &str) -> Result<String, Failure> {
+    Ok(resolve(context, &[target.to_owned()], Source::Exercises)?.0.concat())
+}
+
 /// The exercise or chapter that a path belongs to, and whose code it is.
 fn meaning(course: &Course, root: &Path, path: &Path) -> Option<(String, Source)> {
     let in_chapter = |chapter: &Chapter, source: Source| {

@@ -1,0 +1,27 @@
+//! The notes on an exercise, which change no verdict.
+
+use report::ExerciseResult;
+
+use super::layout::note;
+use crate::Paint;
+use crate::supervise::grade::notes::NoteKind;
+
+/// Whether a note only lists what any half-written code has. All others may name the cause of a failure.
+fn is_aside(note: &str) -> bool {
+    matches!(NoteKind::of(note), NoteKind::Unwritten | NoteKind::Warnings)
+}
+
+/// The notes that may name the cause of a failure. They belong to its verdict.
+pub(super) fn cause_notes(exercise: &ExerciseResult) -> impl Iterator<Item = &str> {
+    exercise.notes.iter().map(String::as_str).filter(|note| !is_aside(note))
+}
+
+/// The [`cause_notes`] of a result without a story.
+pub(super) fn causes(paint: Paint, exercise: &ExerciseResult) -> String {
+    cause_notes(exercise).map(|it| note(paint, it) + "\n").collect()
+}
+
+/// The other notes.
+pub(super) fn asides(paint: Paint, exercise: &ExerciseResult) -> String {
+    exercise.notes.iter().filter(|it| is_aside(it)).map(|it| format!("\n{}", note(paint, it))).collect()
+}

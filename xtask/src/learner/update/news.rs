@@ -1,10 +1,11 @@
 //! What is new for a learner, from the changelogs of two versions.
 //!
 //! A changelog has a section `## NUMBER …` for each version, the newest first. In it, the list under the heading
-//! [`FOR_LEARNERS`] begins with what matters most, and the first sentence of each item can stand alone.
+//! [`FOR_LEARNERS`] begins with what matters most, and the first sentence of each item can stand alone. That
+//! sentence has to be true in every copy, including a handout, because the command that prints it is the old one.
 //!
-//! Items are compared by their text. So an item of a released version may be removed, but not reworded: the users of
-//! that version would get it as news.
+//! Items are compared by their text. So reword an item of a released version only to correct it: the users of that
+//! version get it as news again.
 
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
@@ -99,5 +100,7 @@ mod tests {
         let changelog = std::fs::read_to_string(format!("{}/../{CHANGELOG}", env!("CARGO_MANIFEST_DIR"))).unwrap();
         assert!(since("", &changelog).iter().any(|it| it.headline == "Four exercises go further."));
         assert!(released_commits(&changelog).contains(&"9f367629".to_owned()));
+        let is_about_the_route = |it: &News| it.headline.contains("passes with `fallacies`");
+        assert!(since("", &changelog).into_iter().find(is_about_the_route).unwrap().headline.contains("a class keeps"));
     }
 }

@@ -25,6 +25,12 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v6
       - run: rustup target add wasm32-unknown-unknown
+      # Clones and forks inherit a setting in course.toml, but not a variable of the repository.
+      - name: Name the repository that readers should clone
+        if: vars.COURSE_REPOSITORY != ''
+        run: sed -i -e "1i repository = '$ADDRESS'" -e '/^repository *=/d' course.toml
+        env:
+          ADDRESS: ${{ vars.COURSE_REPOSITORY }}
       - run: cargo xtask book --check
       - run: cargo xtask book --build
         env:

@@ -14,10 +14,10 @@ use book::{Problem, build, check, nodes, pdf, serve};
 use clap::Parser;
 use xtask::build::modules::Optimised;
 use xtask::course::lessons::NodeCode;
-use xtask::course::repository;
+use xtask::course::{repository, required};
 use xtask::supervise::prepare::Preparer;
 use xtask::system::meter::Meter;
-use xtask::system::{files, interrupt, invocation};
+use xtask::system::{files, interrupt, invocation, wrap};
 use xtask::{Context, Exit, Failure};
 
 /// The page of the tour, without its extension.
@@ -171,6 +171,7 @@ fn write_pdf(context: &Context, lessons: &Path, edition: Edition, file: &Path) -
         Failure::new(format!("{} can't be written: {error}.\n\nName another file after --pdf.", file.display()))
     })?;
     printed.warnings.iter().for_each(|warning| eprintln!("{warning}"));
+    eprint!("{}", what_readers_are_told(context));
     // The file may be standard output.
     eprintln!("wrote {}", file.display());
     Ok(())
@@ -189,8 +190,27 @@ fn build_site(context: &Context, lessons: &Path, optimised: Optimised) -> Exit {
         Ok(()) => eprintln!("The nodes run when any web server has the folder."),
         Err(why) => eprintln!("{why}"),
     }
+    eprint!("{}", what_readers_are_told(context));
     println!("built {}", index.display());
     Exit::Ok
+}
+
+/// What to know before the book is published: where it sends its readers, and whether it suits a class.
+fn what_readers_are_told(context: &Context) -> String {
+    let mut notes = Vec::new();
+    match repository::address(&context.root) {
+        Some(address) => {
+            notes.push(format!("The book tells its readers to clone {address}."));
+            notes.extend(repository::warning(&context.root, &address));
+        }
+        None => notes.push(
+            "The book does not say where to get the course. To name an address, such as that of your handout, set \
+             `repository` in course.toml."
+                .to_owned(),
+        ),
+    }
+    notes.extend(required::note_on_routes(&context.course));
+    format!("\n{}\n", wrap::paragraphs(&notes.join("\n\n"), "", wrap::terminal_columns(80)))
 }
 
 /// Adds the recorded examples, or says why the book has none.

@@ -8,7 +8,7 @@ use crate::course::source::Source;
 use crate::course::stub::{self, same_text};
 use crate::course::{Chapter, Exercise, lists, repository};
 use crate::learner::reset;
-use crate::system::files;
+use crate::system::{files, wrap};
 use crate::{Context, Exit, Failure};
 
 mod editor;
@@ -79,6 +79,9 @@ pub fn run(context: &Context, args: &StubsArgs) -> Result<Exit, Failure> {
     }
     for what in &stale {
         println!("{what}{}", if args.check { "" } else { ": fixed" });
+    }
+    for warning in syllabus::warnings(context)? {
+        eprint!("\n{}", wrap::paragraphs(&warning, "", wrap::terminal_columns(80)));
     }
     match (stale.is_empty(), args.check) {
         (false, true) => {

@@ -10,7 +10,7 @@
 //! | `Cargo.toml` in `exercises/` and `solutions/` | a feature for each, so that one that does not compile leaves the others graded |
 //! | `src/lib.rs` beside it | its module |
 //! | `lessons/src/SUMMARY.md` | its page, below that of its chapter |
-//! | `lessons/src/chNN.md` | a link to its page |
+//! | `lessons/src/chNN.md` | a link to its page, and whether it is required |
 
 use std::fmt::Write as _;
 use std::fs;
@@ -118,7 +118,8 @@ fn links(chapter: &Chapter) -> String {
         };
         format!("{number}. [`{}`]({}): {}{role}\n", exercise.id, course::page(chapter, Some(exercise)), exercise.title)
     };
-    format!("\n{}\n", (1..).zip(&chapter.exercises).map(line).collect::<String>())
+    let rule = chapter.rule().map(|rule| rule + "\n\n").unwrap_or_default();
+    format!("\n{}\n{rule}", (1..).zip(&chapter.exercises).map(line).collect::<String>())
 }
 
 /// The file at `path`, which should have the `list` that is made from its text.

@@ -94,7 +94,7 @@ impl Course {
         if required::is_of_a_class(root) {
             course = course.for_a_class();
         }
-        required::apply(root, &mut course)
+        required::apply(&root.join(required::FILE), &mut course)
             .map_err(|what| CourseError::new(root, required::FILE, Mistake::new(what, required::ADVICE)))?;
         Ok(course)
     }

@@ -67,7 +67,7 @@ pub(crate) const LIMIT: Limit = Limit { what: "a TOML file of the course", size_
 pub struct Course {
     /// The course's name.
     pub title: String,
-    /// Where the course is published. Without it, a git remote is taken.
+    /// Where readers are sent to get the course.
     #[serde(default)]
     pub repository: Option<WebAddress>,
     /// Where the book is published.

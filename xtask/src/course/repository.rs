@@ -1,7 +1,7 @@
 //! Where the course is published: for links of the site, and for messages that say where to get it.
 //!
-//! The settings are in `course.toml`. `repository` is the address of the source; without it, a git remote is taken. `site`
-//! is that of the book.
+//! The settings are in `course.toml`. `repository` is the address of the source, and `site` is that of the book. Neither is
+//! ever guessed from a git remote: an instructor's remotes have the solutions, and a learner's have their work.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -17,25 +17,28 @@ const FILE: &str = "course.toml";
 pub const README: &str = "README.md";
 const SITE_MARKERS: [&str; 2] = ["<!-- site: begin -->", "<!-- site: end -->"];
 
-/// A course from `faultlines init` has this file. Its remotes are the learner's own.
-const FROM_LAUNCHER: &str = ".faultlines/from-launcher";
-
-/// Where there are several remotes, `origin` is the learner's own copy or fork.
-const REMOTES: [&str; 3] = ["course", "upstream", "origin"];
-
-/// The web address of the course in `root`, if it has one. The rest of `course.toml` may be of any version.
+/// The web address that was chosen for the course in `root`. The rest of `course.toml` may be of any version.
 pub fn address(root: &Path) -> Option<WebAddress> {
-    let remote = || {
-        let git = Git::repository(root).filter(|_| !root.join(FROM_LAUNCHER).exists())?;
-        let url = REMOTES.iter().find_map(|name| git.text(&["config", "--get", &format!("remote.{name}.url")]).ok());
-        WebAddress::of(&url?)
-    };
-    setting(root).or_else(remote)
+    WebAddress::of(&value(root, "repository")?)
 }
 
-/// The setting alone.
-pub fn setting(root: &Path) -> Option<WebAddress> {
-    WebAddress::of(&value(root, "repository")?)
+#[doc(hidden)]
+pub use address as setting;
+
+/// What an instructor must know before students are sent to `address`: that the course in `root` has the solutions,
+/// and a git remote at that address. The setting may have come with a clone, so they may never have seen it.
+pub fn warning(root: &Path, address: &WebAddress) -> Option<String> {
+    let git = Git::repository(root).filter(|_| root.join("solutions").is_dir())?;
+    let is_there = |name: &&str| {
+        let url = git.text(&["config", "--get", &format!("remote.{name}.url")]);
+        url.is_ok_and(|url| WebAddress::of(&url).as_ref() == Some(address))
+    };
+    let remotes = git.text(&["remote"]).ok()?;
+    let remote = remotes.lines().find(is_there)?;
+    Some(format!(
+        "warning: {address} is also your git remote `{remote}`, so it may have the solutions. For a class, set \
+         `repository` in {FILE} to the address of your handout."
+    ))
 }
 
 /// The address of the published book, if the course in `root` has one.
@@ -55,14 +58,24 @@ pub fn has_site(version: &Version) -> bool {
 
 /// Sets the address in the `course.toml` of a version.
 pub fn set(version: &mut Version, address: &WebAddress) {
-    set_value(version, "repository", address);
+    set_value(version, "repository", Some(address));
 }
 
 /// Sets the address of the book in the `course.toml` of a version, and in its README.
 pub fn set_site(version: &mut Version, site: &SiteAddress) {
+    replace_site(version, Some(site));
+}
+
+/// Gives a version the addresses of the course in `root`, and no others.
+pub(crate) fn copy_addresses(root: &Path, version: &mut Version) {
+    set_value(version, "repository", address(root).as_ref());
+    replace_site(version, site(root).as_ref());
+}
+
+fn replace_site(version: &mut Version, site: Option<&SiteAddress>) {
     set_value(version, "site", site);
     if let Some(readme) = version.get_mut(README) {
-        *readme = File::new(with_site_link(&readme.text(), Some(site)));
+        *readme = File::new(with_site_link(&readme.text(), site));
     }
 }
 
@@ -75,15 +88,19 @@ pub fn with_site_link(readme: &str, site: Option<&SiteAddress>) -> String {
     parts.map_or_else(|| readme.to_owned(), |(before, after)| format!("{before}{begin}{link}{end}{after}"))
 }
 
-fn set_value(version: &mut Version, key: &str, address: &dyn Display) {
+fn set_value(version: &mut Version, key: &str, address: Option<&impl Display>) {
     let Some(file) = version.get_mut(FILE) else { return };
     let text = settings::with_toml_line_ends(&file.text());
-    let mut lines: Vec<&str> = text.lines().collect();
-    lines.retain(|line| line.split('=').next().is_none_or(|name| name.trim() != key));
-    // A key below the first table would belong to that table.
-    let first_table = lines.iter().position(|line| line.starts_with('[')).unwrap_or(lines.len());
-    let setting = format!("{key} = \"{address}\"\n");
-    lines.insert(first_table, &setting);
+    let is_the_setting = |line: &str| line.split('=').next().is_some_and(|name| name.trim() == key);
+    if address.is_none() && !text.lines().any(is_the_setting) {
+        return;
+    }
+    let mut lines: Vec<String> = text.lines().filter(|line| !is_the_setting(line)).map(str::to_owned).collect();
+    if let Some(address) = address {
+        // A key below the first table would belong to that table.
+        let first_table = lines.iter().position(|line| line.trim_start().starts_with('[')).unwrap_or(lines.len());
+        lines.insert(first_table, format!("{key} = \"{address}\"\n"));
+    }
     *file = File::new(lines.join("\n") + "\n");
 }
 
@@ -95,22 +112,41 @@ mod tests {
     use crate::instructor::handout::tests::git;
 
     #[test]
-    fn the_setting_comes_first_then_the_courses_remote_and_never_that_of_a_course_from_the_launcher() {
+    fn only_the_setting_is_an_address_and_never_a_remote() {
         let scratch = Scratch::new("repository");
         scratch.write(FILE, "title = 'T'\n");
         git(&scratch.0, "init --quiet");
-        assert_eq!(address(&scratch.0), None);
-        for remote in ["origin", "course"] {
+        for remote in ["origin", "upstream", "course"] {
             git(&scratch.0, &format!("remote add {remote} git@example.org:{remote}.git"));
-            assert_eq!(address(&scratch.0), WebAddress::of(&format!("https://example.org/{remote}")));
         }
-        scratch.write(FROM_LAUNCHER, "");
         assert_eq!(address(&scratch.0), None);
         let mut version = [(FILE.to_owned(), File::new("repository='old'\r\ntitle = 'T'\r\n[budget]\r\n"))].into();
         let class = WebAddress::of("https://example.org/class").unwrap();
         set(&mut version, &class);
         version[FILE].write(&scratch.0.join(FILE)).unwrap();
         assert_eq!(address(&scratch.0), Some(class));
+    }
+
+    #[test]
+    fn an_address_gets_a_warning_if_it_is_a_remote_of_a_course_with_solutions() {
+        let scratch = Scratch::new("repository-warning");
+        git(&scratch.0, "init --quiet");
+        git(&scratch.0, "remote add origin git@example.org:full.git");
+        let warning = |url| warning(&scratch.0, &WebAddress::of(url).unwrap());
+        assert_eq!(warning("https://example.org/full"), None);
+        scratch.write("solutions/Cargo.toml", "");
+        assert!(warning("https://example.org/full").unwrap().contains("remote `origin`"));
+        assert_eq!(warning("https://example.org/class"), None);
+    }
+
+    #[test]
+    fn a_version_loses_the_addresses_that_the_copy_does_not_have() {
+        let scratch = Scratch::new("repository-copy");
+        scratch.write(FILE, "site = 'https://example.org/class'\n");
+        let text = "repository = 'https://example.org/full'\nsite = 'https://example.org/full'\n";
+        let mut version = [(FILE.to_owned(), File::new(text))].into();
+        copy_addresses(&scratch.0, &mut version);
+        assert_eq!(version[FILE].text().trim(), "site = \"https://example.org/class/\"");
     }
 
     #[test]

@@ -45,9 +45,32 @@ impl Chapter {
         self.exercises.iter().filter(|exercise| !exercise.further)
     }
 
+    fn required_in_a_class(&self) -> impl Iterator<Item = &Exercise> {
+        self.exercises.iter().filter(|exercise| exercise.is_required_in_a_class())
+    }
+
+    /// Whether this copy accepts a route that a class does not.
+    fn has_two_ways(&self) -> bool {
+        self.exercises.iter().any(|exercise| exercise.is_moved_by_route)
+    }
+
+    /// What passes the chapter in this copy, in words. Only a chapter with a route needs them, because its list of
+    /// exercises can show just one way.
+    pub(crate) fn rule(&self) -> Option<String> {
+        let required = in_words(self.required());
+        if self.has_two_ways() {
+            return Some(format!(
+                "**If you learn alone, the chapter passes with {required},** as this list shows. It also passes with \
+                 {}, and a class needs those unless its instructor has chosen others.",
+                in_words(self.required_in_a_class())
+            ));
+        }
+        (!self.route.is_empty()).then(|| format!("**The chapter passes with {required}.**"))
+    }
+
     /// The exercises that it needs, given which pass. If it passes in two ways, these are of the way that lacks fewer.
     pub fn needed(&self, passed: impl Fn(&str) -> bool) -> Vec<&Exercise> {
-        let in_a_class = Vec::from_iter(self.exercises.iter().filter(|exercise| exercise.is_required_in_a_class()));
+        let in_a_class = Vec::from_iter(self.required_in_a_class());
         let lacking = |way: &[&Exercise]| way.iter().filter(|exercise| !passed(&exercise.id)).count();
         let route = Vec::from_iter(self.required());
         if !in_a_class.is_empty() && lacking(&in_a_class) < lacking(&route) { in_a_class } else { route }
@@ -64,6 +87,27 @@ impl Course {
         }
         self
     }
+}
+
+/// The ids of exercises, as a sentence lists them.
+pub(crate) fn in_words<'c>(exercises: impl IntoIterator<Item = &'c Exercise>) -> String {
+    let ids: Vec<String> = exercises.into_iter().map(|exercise| format!("`{}`", exercise.id)).collect();
+    match ids.split_last() {
+        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        _ => ids.concat(),
+    }
+}
+
+/// What an instructor is told if their own copy, and so its book, has another rule than their class.
+pub fn note_on_routes(course: &Course) -> Option<String> {
+    let chapter = course.chapters.iter().find(|chapter| chapter.has_two_ways())?;
+    Some(format!(
+        "A book that is built here is for learning alone: it says that {} passes with {}. A handout and `grade` need {}. \
+         For a class, commit the file {FILE}, even an empty one, and then build the book.",
+        chapter.id,
+        in_words(chapter.required()),
+        in_words(chapter.required_in_a_class())
+    ))
 }
 
 /// Whether the course in `root` is a handout, or has an instructor's choice.
@@ -84,9 +128,9 @@ pub(crate) fn take_route(chapter: &mut Chapter) {
     }
 }
 
-/// Changes which exercises go [further](super::Exercise::further), if `root` has a choice.
-pub(super) fn apply(root: &Path, course: &mut Course) -> Result<(), String> {
-    match settings::read(&root.join(FILE), LIMIT) {
+/// Changes which exercises go [further](super::Exercise::further), if there is a choice at `path`.
+pub(crate) fn apply(path: &Path, course: &mut Course) -> Result<(), String> {
+    match settings::read(path, LIMIT) {
         Ok(file) => choose(file, course),
         Err(error) if error.is_missing() => Ok(()),
         Err(error) => Err(error.reason()),
@@ -180,6 +224,24 @@ pub(crate) mod tests {
         std::fs::remove_file(scratch.0.join(checkout::HANDOUT_LISTING)).unwrap();
         scratch.write(FILE, "");
         assert_eq!(passes(&load()), [true, false]);
+    }
+
+    #[test]
+    fn the_page_of_a_chapter_with_a_route_gives_the_rule_of_its_copy() {
+        let scratch = Scratch::new("route-page");
+        scratch.write("course.toml", COURSE.replace("dir = ", "route = ['second']\ndir = "));
+        let load = || Course::load(&scratch.0).unwrap();
+        let markers = "<!-- exercises: begin -->\n<!-- exercises: end -->\n";
+        let page = || crate::course::lists::with_links(&load(), "ch01.md", markers).unwrap();
+        assert!(
+            page().contains("alone, the chapter passes with `second`,") && page().contains("also passes with `first`,")
+        );
+        assert!(note_on_routes(&load()).unwrap().contains("`grade` need `first`."));
+        for (choice, required) in [("", "`first`"), ("required = ['second']", "`first` and `second`")] {
+            scratch.write(FILE, choice);
+            assert!(page().contains(&format!("The chapter passes with {required}.")) && !page().contains("alone"));
+            assert_eq!(note_on_routes(&load()), None);
+        }
     }
 
     #[test]

@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::course::checkout::relative;
-use crate::course::{LIMIT, SYLLABUSES};
+use crate::course::{Chapter, Course, Exercise, LIMIT, SYLLABUSES, required};
 use crate::system::printed::sanitize;
 use crate::{Context, Failure};
 
@@ -80,8 +80,44 @@ impl<'c> Syllabus<'c> {
 
     /// The number of different exercises in it.
     pub fn exercise_count(&self) -> usize {
-        let tasks = self.weeks.iter().flat_map(|week| &week.tasks);
-        tasks.map(|task| &task.exercise.id).collect::<BTreeSet<_>>().len()
+        self.tasks().map(|task| &task.exercise.id).collect::<BTreeSet<_>>().len()
+    }
+
+    fn tasks(&self) -> impl Iterator<Item = &Task<'c>> {
+        self.weeks.iter().flat_map(|week| &week.tasks)
+    }
+
+    /// Whether it has an exercise up to its last stage.
+    fn completes(&self, id: &str) -> bool {
+        self.tasks().any(|task| task.exercise.id == id && task.last_stage().is_none_or(|last| last.next().is_none()))
+    }
+
+    /// How many chapters of `course` pass for somebody who does all weeks.
+    pub(crate) fn chapters_passed(&self, course: &Course) -> usize {
+        course.chapters.iter().filter(|chapter| chapter.passes(|id| self.completes(id))).count()
+    }
+
+    /// The warning for an instructor if it takes up a chapter, but leaves out an exercise that the chapter needs in
+    /// `course`. `choice` is the file in which they can change that.
+    pub(crate) fn warning(&self, course: &Course, choice: &str) -> Option<String> {
+        let is_taken_up = |chapter: &&Chapter| self.tasks().any(|task| task.chapter.id == chapter.id);
+        let has = |id: &str| self.tasks().any(|task| task.exercise.id == id);
+        let chapters: Vec<&Chapter> = course.chapters.iter().filter(is_taken_up).filter(|it| !it.passes(has)).collect();
+        let needed = chapters.iter().flat_map(|chapter| chapter.needed(has));
+        let dropped: Vec<&Exercise> = needed.filter(|exercise| !has(&exercise.id)).collect();
+        let (is, it) = match dropped.len() {
+            0 => return None,
+            1 => ("is", "it"),
+            _ => ("are", "them"),
+        };
+        let chapters = Vec::from_iter(chapters.iter().map(|chapter| chapter.id.as_str())).join(" or ");
+        Some(format!(
+            "warning: {} {is} required, but the syllabus `{}` leaves {it} out. Students who follow the syllabus can't \
+             pass {chapters}. Add {it} to a {}, or make {it} optional in {choice}.",
+            required::in_words(dropped),
+            self.name,
+            self.unit()
+        ))
     }
 }
 

@@ -17,9 +17,11 @@ use crate::course::version::{self, File, Listing, Version};
 use crate::course::{SYLLABUSES, project, repository, required, stub};
 use crate::system::git::Git;
 use crate::system::web_address::{SiteAddress, WebAddress};
-use crate::{Context, Exit, Failure};
+use crate::system::wrap;
+use crate::{Context, Course, Exit, Failure, Paint};
 
 mod nodes;
+mod readme;
 
 pub use crate::course::checkout::need_solutions;
 
@@ -152,10 +154,13 @@ fn make_with(root: &Path, folder: &Path, additions: &Additions<'_>) -> Result<St
     } else if had_preset && !copy.contains_key(choice::PRESET) {
         told += "Unlike the handout that it replaces, it follows no syllabus. `--syllabus NAME` presets one.\n";
     }
-    if let Some(url) = repository::setting(folder) {
+    if let Some(url) = repository::address(folder) {
         told += &format!("Its messages and its site name {url} as its repository.\n");
     }
     told += &nodes::describe(&copy, repository::site(folder).as_ref());
+    for note in notes(root, folder) {
+        told += &format!("\n{}", wrap::paragraphs(&note, "", wrap::terminal_columns(80)));
+    }
     if goes_back {
         told += "\nIt is older than the handout that it replaces, so `update` refuses it for students who have that one.\n\
                  To take a change back, use `git revert`, and make the handout from that commit.\n";
@@ -172,6 +177,24 @@ fn make_with(root: &Path, folder: &Path, additions: &Additions<'_>) -> Result<St
     Ok(told
         + "\nPublish it as an archive, or as a repository of its own. Do not publish it as a\n\
                branch or fork of this one: the git history has the solutions.\n")
+}
+
+/// What may surprise the class that gets the handout in `folder`, or the book that is built in `root`.
+fn notes(root: &Path, folder: &Path) -> Vec<String> {
+    let mut notes = Vec::from_iter(repository::address(folder).and_then(|address| repository::warning(root, &address)));
+    notes.extend(Course::load(root).ok().as_ref().and_then(required::note_on_routes));
+    let Ok(course) = Course::load(folder) else { return notes };
+    let students = Context { root: folder.to_owned(), course, paint: Paint::plain() };
+    let preset = Choice::read(folder, choice::PRESET).ok().flatten().unwrap_or_default();
+    if let Ok(Some(Followed { syllabus, .. })) = Followed::of(&students, &preset) {
+        notes.extend(syllabus.warning(&students.course, required::FILE));
+        let passed = syllabus.chapters_passed(&students.course);
+        let all = students.course.chapters.len();
+        if passed < all {
+            notes.push(format!("At the end of the syllabus, students will see `{passed} of {all} chapters passed`."));
+        }
+    }
+    notes
 }
 
 /// Adds the file that presets a syllabus, if `preset` names one.
@@ -289,6 +312,7 @@ pub fn cut(course: &Version) -> Version {
         }
     }
     nodes::promise_no_missing_puzzles(&mut copy);
+    readme::adapt(&mut copy);
     let listing = Listing::of(&copy).to_file();
     copy.insert(LISTING.to_owned(), listing);
     copy

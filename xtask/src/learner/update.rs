@@ -309,12 +309,7 @@ fn adapt_to_copy(root: &Path, new: &mut Version) -> bool {
                 new.entry(path.to_owned()).or_insert(File::new(choice));
             }
         }
-        if let Some(address) = repository::setting(root) {
-            repository::set(new, &address);
-        }
-        if let Some(site) = repository::site(root) {
-            repository::set_site(new, &site);
-        }
+        repository::copy_addresses(root, new);
         *new = handout::cut(new);
         return false;
     }

@@ -8,7 +8,7 @@ use super::words::Page;
 use crate::course::checkout::relative;
 use crate::course::lists::{self, Listed};
 use crate::course::syllabus::{self, Syllabus, Task, Week};
-use crate::course::{self, Chapter, Course, LESSONS, SYLLABUSES, contract, playable};
+use crate::course::{self, Chapter, Course, LESSONS, SYLLABUSES, contract, playable, required};
 use crate::{Context, Failure};
 
 /// Words are rounded to this, so that a small edit of a lesson seldom changes a syllabus.
@@ -49,6 +49,27 @@ pub(super) fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
         lists::listed(&context, context.root.join(SYLLABUSES).join(format!("{name}.md")), |_| table.clone())
     };
     names.iter().map(listed).collect()
+}
+
+/// The warnings about syllabuses that lack an exercise which their own `required.toml` leaves required.
+///
+/// # Errors
+/// If a file of the course or of a syllabus can't be used.
+pub(super) fn warnings(context: &Context) -> Result<Vec<String>, Failure> {
+    let mut warnings = Vec::new();
+    for name in syllabus::names(&context.root) {
+        let choice = format!("{SYLLABUSES}/{name}/required.toml");
+        let path = context.root.join(&choice);
+        if !path.exists() {
+            continue;
+        }
+        let mut course = Course::without_choice(&context.root)?.for_a_class();
+        match required::apply(&path, &mut course) {
+            Ok(()) => warnings.extend(Syllabus::load(context, &name)?.warning(&course, &choice)),
+            Err(why) => warnings.push(format!("warning: {choice} can't be used: {why}")),
+        }
+    }
+    Ok(warnings)
 }
 
 fn table(context: &Context, syllabus: &Syllabus<'_>) -> Result<String, Failure> {

@@ -77,14 +77,14 @@ impl<'c> Followed<'c> {
         all
     }
 
-    /// The first task that is not done.
+    /// The first task that is [open](Task::is_open).
     pub fn next(&self, progress: &Progress) -> Option<Position<'_, 'c>> {
-        self.positions().into_iter().find(|position| !position.task.is_done(progress))
+        self.positions().into_iter().find(|position| position.task.is_open(progress))
     }
 
     /// The task before the next one; the last task if all are done.
     pub fn previous(&self, progress: &Progress) -> Option<Position<'_, 'c>> {
-        self.positions().into_iter().take_while(|position| position.task.is_done(progress)).last()
+        self.positions().into_iter().take_while(|position| !position.task.is_open(progress)).last()
     }
 
     /// The week after the one that ends with this exercise or stage.
@@ -112,7 +112,8 @@ impl<'c> Followed<'c> {
 
     /// How many stages of the syllabus have passed, and how many it has. An exercise without stages counts as one.
     pub fn stage_counts(&self, progress: &Progress) -> (usize, usize) {
-        let counts = self.positions().into_iter().map(|position| position.task.stage_counts(progress));
+        let tasks = self.positions().into_iter().map(|position| position.task);
+        let counts = tasks.filter(|task| !task.is_waived(progress)).map(|task| task.stage_counts(progress));
         counts.fold((0, 0), |(passed, all), task| (passed + task.0, all + task.1))
     }
 
@@ -122,7 +123,7 @@ impl<'c> Followed<'c> {
     /// begun. A stage that has passed is always checked, so that its points are kept.
     pub fn last_stage(&self, exercise: &'c Exercise, progress: &Progress) -> Option<Staged<'c>> {
         let positions = self.positions();
-        let reached = positions.iter().position(|position| !position.task.is_done(progress)).unwrap_or(positions.len());
+        let reached = positions.iter().position(|position| position.task.is_open(progress)).unwrap_or(positions.len());
         let counts = |(index, position): &(usize, &Position<'_, 'c>)| {
             position.task.exercise.id == exercise.id && (*index <= reached || position.task.is_begun(progress))
         };

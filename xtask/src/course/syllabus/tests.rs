@@ -133,3 +133,41 @@ fn a_choice_that_cannot_be_followed_is_a_note_with_the_reason() {
         assert!(followed.is_none() && note.contains(reason) && note.contains("syllabus --drop"), "{note}");
     }
 }
+
+#[test]
+fn a_learner_who_has_passed_a_chapter_the_other_way_is_not_led_back_to_its_route() {
+    let (scratch, mut context) = term();
+    scratch.write("docs/syllabuses/way/week-01.toml", "exercise = [{ id = 'first' }]");
+    context.course.chapters[0].exercises[0].further = true;
+    context.course.chapters[0].route = vec!["first".to_owned()];
+    let is_led_to_it = |context: &Context| {
+        let followed = Followed::of(context, &choice(Some("way"), None)).unwrap().unwrap();
+        let mut progress = Progress::default();
+        assert!(followed.next(&progress).is_some());
+        pass(context, &followed, &mut progress, "second");
+        let (passed, all) = followed.stage_counts(&progress);
+        [followed.next(&progress).is_some(), !followed.syllabus.weeks[0].is_done(&progress), passed < all]
+    };
+    assert_eq!(is_led_to_it(&context), [true; 3], "a class does what its syllabus sets");
+    required::take_route(&mut context.course.chapters[0]);
+    assert_eq!(is_led_to_it(&context), [false; 3]);
+}
+
+#[test]
+fn a_syllabus_that_stops_before_the_last_stage_gets_no_warning_and_passes_no_chapter() {
+    let (_scratch, context) = term();
+    let syllabus = Syllabus::load(&context, "term").unwrap();
+    let mut course = context.course.clone();
+    assert_eq!((syllabus.warning(&course, "FILE"), syllabus.chapters_passed(&course)), (None, 0));
+    course.chapters[0].exercises[0].further = true;
+    assert_eq!(syllabus.chapters_passed(&course), 1);
+}
+
+#[test]
+fn the_syllabus_alone_follows_the_route_of_the_course() {
+    let mut context = Context::load().unwrap();
+    context.course = Course::without_choice(&context.root).unwrap();
+    let alone = Syllabus::load(&context, "alone").unwrap();
+    assert!(alone.tasks().all(|task| !task.exercise.further || task.exercise.warm_up));
+    assert!(context.course.chapters.iter().flat_map(|chapter| &chapter.route).all(|id| alone.completes(id)));
+}

@@ -62,9 +62,9 @@ impl Week<'_> {
         }
     }
 
-    /// Whether all its tasks are done.
+    /// Whether none of its tasks is [open](Task::is_open).
     pub fn is_done(&self, progress: &Progress) -> bool {
-        self.tasks.iter().all(|task| task.is_done(progress))
+        !self.tasks.iter().any(|task| task.is_open(progress))
     }
 }
 
@@ -107,6 +107,17 @@ impl<'c> Task<'c> {
     pub fn is_done(&self, progress: &Progress) -> bool {
         let (passed, all) = self.stage_counts(progress);
         passed == all && progress.status(&self.exercise.id) != ExerciseStatus::DoesNotCompile
+    }
+
+    /// Whether the learner is still led to it.
+    pub fn is_open(&self, progress: &Progress) -> bool {
+        !self.is_done(progress) && !self.is_waived(progress)
+    }
+
+    /// Whether only its chapter's [route](Chapter::route) needs it, and the learner has passed the chapter the other way.
+    pub(super) fn is_waived(&self, progress: &Progress) -> bool {
+        let is_only_on_the_route = !self.exercise.further && !self.exercise.is_required_in_a_class();
+        is_only_on_the_route && !self.is_done(progress) && self.chapter.passes(|id| progress.passed(id))
     }
 
     /// How many of its stages have passed, and how many it has. An exercise without stages counts as one.

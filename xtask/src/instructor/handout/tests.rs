@@ -121,6 +121,53 @@ fn the_readme_of_a_handout_promises_puzzles_only_if_it_has_nodes_or_a_site() {
 }
 
 #[test]
+fn the_readme_of_a_handout_describes_that_copy() {
+    let is_read = |path: &String| path == "README.md" || path == "course.toml" || path.ends_with("/exercise.toml");
+    let mut course = version::of_commit(Git::at(checkout()), "HEAD").unwrap();
+    course.retain(|path, _| is_read(path));
+    let ours = course["README.md"].text();
+    for choice in ["", "required = ['warm_up', 'own_store']\noptional = ['paxos']"] {
+        let scratch = Scratch::new("handout-readme");
+        course.insert(required::FILE.to_owned(), File::new(choice));
+        let copy = cut(&course);
+        copy.iter().for_each(|(path, file)| file.write(&scratch.path(path)).unwrap());
+        let readme = copy["README.md"].text();
+        for exercise in Course::load(&scratch.0).unwrap().chapters.iter().flat_map(|chapter| &chapter.exercises) {
+            let id = &exercise.id;
+            // An instructor's own exercise is not in the table.
+            if ours.contains(&format!("`{id}`")) {
+                assert_eq!(readme.contains(&format!("*`{id}`*")), exercise.further, "{id}");
+            }
+        }
+        for words in ["learn alone", "`solutions/`", "`cargo xtask test`", "not in a handout"] {
+            assert!(ours.contains(words) && !readme.contains(words), "{words}");
+        }
+        assert_eq!(cut(&copy)["README.md"].text(), readme, "`update` cuts what it is given");
+    }
+}
+
+#[test]
+fn the_instructor_is_told_what_would_surprise_the_class() {
+    let scratch = small("handout-notes");
+    let course = scratch.path("course");
+    let address = WebAddress::of("https://example.org/full").unwrap();
+    let preset = Choice { name: Some("term".to_owned()), week: None };
+    let additions = Additions { preset, repository: Some(&address), ..Additions::default() };
+    let told = || {
+        commit(&course);
+        let told = make_with(&course, &scratch.path("copy"), &additions).unwrap().replace('\n', " ");
+        ["for learning alone", "`first` is required", "`0 of 1 chapters", "remote `origin`"].map(|it| told.contains(it))
+    };
+    scratch.write("course/course.toml", COURSE.replace("dir = ", "route = ['second']\ndir = "));
+    scratch.write("course/docs/syllabuses/term/week-01.toml", "exercise = [{ id = 'second' }]");
+    git(&course, "remote add origin git@example.org:full.git");
+    assert_eq!(told(), [true; 4]);
+    scratch.write(format!("course/{}", required::FILE), SWAPPED);
+    git(&course, "remote set-url origin git@example.org:elsewhere.git");
+    assert_eq!(told(), [false; 4]);
+}
+
+#[test]
 fn the_handout_of_this_course_is_a_workspace_that_matches_its_lock_file() {
     let scratch = Scratch::new("handout-workspace");
     let told = make(checkout(), &scratch.0, None).unwrap();

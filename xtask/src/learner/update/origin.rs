@@ -22,7 +22,7 @@ const LISTINGS: [&str; 2] = [handout::LISTING, LISTING];
 
 /// How to name a new version.
 fn how(root: &Path) -> String {
-    let remote = repository::setting(root);
+    let remote = repository::address(root);
     let remote = remote.map(|url| {
         format!("To follow its repository:\n  git remote add course {url}\n  cargo xtask update course/main\n\n")
     });

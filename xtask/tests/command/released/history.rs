@@ -180,9 +180,13 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
         if ["6fc8994c", "4fc2b0c8", "6746643e"].contains(&release.name) {
             known.insert("Cargo.toml".to_owned(), version::File::new(checkout.read("Cargo.toml")));
         }
-        // Only releases since 0.7.0 take the lines about puzzles out of the README.
+        // Releases since 0.7.0 take the lines about puzzles out of the README, and since 0.9.0 they adapt the rest too.
+        let readme = checkout.read("README.md");
         if ["6fc8994c", "4fc2b0c8", "6746643e", "9f367629", "b262d063"].contains(&release.name) {
-            known.insert("README.md".to_owned(), version::File::new(checkout.read("README.md")));
+            known.insert("README.md".to_owned(), version::File::new(readme));
+        } else if ["db5df60b", "ac5188de"].contains(&release.name) {
+            let kept = readme.split_inclusive('\n').filter(|line| !line.contains("<!-- with puzzles -->"));
+            known.insert("README.md".to_owned(), version::File::new(kept.collect::<String>()));
         }
         release.assert_updated(&learner, &known);
         succeed(Path::new(env!("CARGO_BIN_EXE_xtask")), &learner, &update);

@@ -108,3 +108,18 @@ fn a_copy_without_docs_or_without_lessons_has_no_tables() {
         assert!(tables(&scratch).unwrap().is_empty());
     }
 }
+
+#[test]
+fn a_syllabus_is_held_against_its_own_choice_of_what_is_required() {
+    let scratch = Scratch::new("syllabus-dropped");
+    scratch.write("course.toml", required::tests::COURSE);
+    scratch.write("docs/syllabuses/mine/week-01.toml", "exercise = [{ id = 'second' }]");
+    let context = Context { root: scratch.0.clone(), course: Course::load(&scratch.0).unwrap(), paint: Paint::plain() };
+    let with = |choice: &str| {
+        scratch.write("docs/syllabuses/mine/required.toml", choice);
+        warnings(&context).unwrap().concat()
+    };
+    assert!(with("").contains("`first` is required") && with("").ends_with("in docs/syllabuses/mine/required.toml."));
+    assert!(with("optional = ['third']").contains("There is no exercise `third`"));
+    assert_eq!(with(required::tests::SWAPPED), "");
+}

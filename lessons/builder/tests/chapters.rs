@@ -1,5 +1,5 @@
 //! The outline of our ten chapters: each opens with a real event and its picture, the chapter in brief follows, and its
-//! optional sections end its text.
+//! optional sections end its text. No text says which exercises are required, because that differs between copies.
 //!
 //! These rules are no part of `book --check`, because an instructor's own chapters need not keep them.
 
@@ -114,5 +114,67 @@ fn a_missing_a_late_and_a_long_opening_and_a_misplaced_section_are_noticed() {
 fn each_chapter_after_the_first_has_two_puzzles() {
     for chapter in 2..=10 {
         assert_eq!(page(chapter).matches("{{#puzzle ").count(), 2, "chapter {chapter}");
+    }
+}
+
+/// The places where prose says that an exercise is required or optional. The generated list of a chapter may do so.
+fn claims(text: &str) -> Vec<String> {
+    let prose = match text.split_once("<!-- exercises: begin") {
+        Some((before, rest)) => before.to_owned() + rest.split_once("exercises: end").unwrap_or_default().1,
+        None => text.to_owned(),
+    };
+    let words: Vec<&str> = prose.split_whitespace().filter(|word| !["///", "//!", "//", ">"].contains(word)).collect();
+    let plain = |word: &str| word.trim_matches(|it: char| !it.is_alphabetic()).to_lowercase();
+    let is_a_status = |word: &str| ["required", "optional", "mandatory", "compulsory"].contains(&&*plain(word));
+    let is_an_exercise = |word: &str| {
+        ["exercise", "lesson", "warm-up"].contains(&plain(word).trim_end_matches('s')) || word.starts_with(['`', '['])
+    };
+    let is_a_claim = |at: usize| match words[at..] {
+        [status, next, ..] if is_a_status(status) && status.ends_with(char::is_alphabetic) => is_an_exercise(next),
+        [_, "(optional)" | "(required)", ..] | ["chapter", "passes" | "requires", "with" | "only", ..] => true,
+        [subject, "is" | "are", "not", status, ..] | [subject, "is" | "are", status, ..] if is_a_status(status) => {
+            is_an_exercise(subject) || subject == "It"
+        }
+        _ => false,
+    };
+    // The definition of passing names no exercise.
+    let places = (0..words.len()).filter(|at| is_a_claim(*at) && words[at.saturating_sub(1)] != "its");
+    places.map(|at| words[at..words.len().min(at + 5)].join(" ")).collect()
+}
+
+#[test]
+fn no_lesson_contract_hint_or_stub_says_by_hand_whether_an_exercise_is_required() {
+    let is_read_by_learners = |path: &str| match path.rsplit('/').next() {
+        Some("contract.rs" | "stub.rs" | "exercise.toml") => path.starts_with("harness/ch"),
+        _ => path.starts_with("lessons/src/") && path.ends_with(".md") || path.starts_with("lessons/plays/"),
+    };
+    let is_on_the_way = |path: &str| path.starts_with("harness") || path.starts_with("lessons");
+    let mut files = xtask::course::version::of_folder(testkit::root(), is_on_the_way).expect("the course is readable");
+    files.retain(|path, _| is_read_by_learners(path));
+    assert!(files.len() > 200, "{}", files.len());
+    let found = files.iter().flat_map(|(path, file)| claims(&file.text()).into_iter().map(move |it| (path, it)));
+    assert_eq!(
+        Vec::from_iter(found),
+        [],
+        "An instructor chooses what is required, so leave that to the chapter's list."
+    );
+}
+
+#[test]
+fn a_claim_about_an_exercise_is_noticed_and_one_about_a_field_is_not() {
+    for claim in [
+        "This exercise is not required, but good.",
+        "It is not required.",
+        "/// This warm-up\n/// is optional.",
+        "The three required\nexercises each build one.",
+        "The optional `coherent_store` builds it.",
+        "| [`saga`](saga.md) (optional) |",
+        "The chapter passes with `raft`.",
+    ] {
+        assert_eq!(claims(claim).len(), 1, "{claim}");
+    }
+    let list = "<!-- exercises: begin -->\n1. `a` (optional)\n<!-- exercises: end -->";
+    for other in ["A missing required field is an error.", "## Optional: `DNS`", "its required exercises pass", list] {
+        assert_eq!(claims(other), [""; 0], "{other}");
     }
 }

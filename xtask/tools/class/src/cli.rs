@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
 
+use crate::assignment::zone::Zone;
 use crate::partition::Partition;
 
 /// Grade every submission in a folder, each in its own sandbox
@@ -83,6 +84,10 @@ pub struct GradeArgs {
     /// that it was not sandboxed
     #[arg(long)]
     pub allow_unsandboxed: bool,
+    /// Time zone of the times in --worksheet, which is the one in your Moodle profile (default: the assignment's
+    /// time_zone)
+    #[arg(long, value_name = "ZONE", requires = "worksheet", value_parser = Zone::from_input)]
+    pub worksheet_zone: Option<Zone>,
     /// Instead of grading, write a question for each student about a run of their own code, plus an answer key, to this
     /// new folder
     #[arg(
@@ -143,8 +148,9 @@ pub struct Outputs {
     /// Write the scores in the grade book format of the platform that the submissions came from
     #[arg(long, value_name = "FILE")]
     pub gradebook: Option<PathBuf>,
-    /// The grading worksheet downloaded from Moodle; --gradebook then writes a filled-in copy
-    #[arg(long, value_name = "FILE", requires = "gradebook")]
+    /// The grading worksheet downloaded from Moodle. Grading takes submission times and email addresses from it, and
+    /// --gradebook writes a filled-in copy
+    #[arg(long, value_name = "FILE")]
     pub worksheet: Option<PathBuf>,
     /// Write a CSV table with the points for each exercise and any notes
     #[arg(long, value_name = "FILE")]
@@ -165,8 +171,8 @@ pub struct Outputs {
     /// similar submissions
     #[arg(long, value_name = "DIR")]
     pub html: Option<PathBuf>,
-    /// Write a feedback page for each student to DIR. It explains the final mark without revealing hidden seeds or
-    /// anything about other students
+    /// Write a feedback page for each student to DIR, and for Moodle a zip of them to upload. A page explains the final
+    /// mark without revealing hidden seeds or anything about other students
     #[arg(long, value_name = "DIR")]
     pub handout: Option<PathBuf>,
     /// List submissions that resemble each other

@@ -22,7 +22,7 @@ use crate::destinations::{self, Inputs};
 use crate::exit::Exit;
 use crate::formats::classroom50::RunnerEnvironment;
 use crate::formats::gradebook::Worksheet;
-use crate::merge::{Merged, merge, replan};
+use crate::merge::{Merged, check_one_assignment, merge, replan};
 use crate::model::ClassReport;
 use crate::overrides::{self, Overrides};
 use crate::packaging;
@@ -34,6 +34,7 @@ use crate::roster::Roster;
 use crate::run::{self, RunOutcome, Unit};
 use crate::store::{self, EarlierResults, Entry, Header, Identity, LockedFolder};
 use crate::work::{Submission, Ungraded};
+use crate::worksheet;
 
 /// The whole of `cargo xtask grade`.
 pub fn main(backend: &dyn Backend) -> ExitCode {
@@ -71,6 +72,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     warn_about_jobs(args.jobs);
     let mut class = backend.list(args)?;
     print_notes(&class.notes);
+    let sheet = load_worksheet(outputs)?;
     check_outputs(class.submissions.len(), outputs)?;
     let names = sort_by_name(&mut class)?;
     let folder = match &args.out {
@@ -80,8 +82,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     destinations::check(outputs, &Inputs::of_grade(args, outputs, &folder))?;
     // Do this before anything is built: a user who forgot --resume should not have to wait for the error.
     let mut claim = LockedFolder::take(&folder, args.resume)?;
-    let share = read_share(&class, args.partition);
-    claim.add_from_other_shares(read_moved(&class, &share, claim.earlier()));
+    let share = read_for_run(args, &class, sheet.as_ref(), &mut claim)?;
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
     let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
     overrides(&everybody(&claim, &names, &share))?;
@@ -122,12 +123,45 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
         leave_out_others(&mut merged, &names);
     }
     let others = if is_single { OtherStudents::Unknown } else { OtherStudents::among(&names, &merged) };
+    if sheet.is_none() {
+        print_how_to_get_times(&merged);
+    }
     let exit = publish(backend, &merged, &others, &overrides, outputs)?;
     eprintln!("\n{}", describe_output_paths(&folder, outputs));
     if !merged.ungraded.is_empty() {
         eprintln!("\n{}", resume_instructions(&folder));
     }
     Ok(exit)
+}
+
+/// Reads the submissions of this run, with what Moodle's worksheet says about them.
+fn read_for_run(
+    args: &GradeArgs,
+    class: &Class,
+    sheet: Option<&Worksheet>,
+    claim: &mut LockedFolder,
+) -> Result<Vec<Submission>, Failure> {
+    let mut share = read_share(class, args.partition);
+    let mut moved = read_moved(class, &share, claim.earlier());
+    let rule = class.plan.late.as_ref();
+    if let Some(sheet) = sheet {
+        print_notes(&worksheet::add_all(sheet, &mut share, rule, args.worksheet_zone.as_ref()));
+        worksheet::add_all(sheet, &mut moved, rule, args.worksheet_zone.as_ref());
+    } else if args.resume && rule.is_some() {
+        worksheet::check_no_time_is_lost(claim.earlier(), &share)?;
+    }
+    claim.add_from_other_shares(moved);
+    Ok(share)
+}
+
+fn load_worksheet(outputs: &Outputs) -> Result<Option<Worksheet>, Failure> {
+    outputs.worksheet.as_deref().map(Worksheet::load).transpose()
+}
+
+fn print_how_to_get_times(merged: &Merged) {
+    if let Some(advice) = worksheet::how_to_get_times(merged.plan.late.as_ref(), &merged.class) {
+        eprintln!("note: {advice}");
+    }
 }
 
 /// The class that a run is given, and those who have results in its folder.
@@ -162,6 +196,12 @@ fn oral(args: &GradeArgs, folder: &Path, backend: &dyn Backend) -> Result<Exit, 
 fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failure> {
     let load = |path: &PathBuf| store::load(path).map(|results| (path.clone(), results));
     let mut inputs: Vec<_> = args.results.iter().map(load).collect::<Result<_, _>>()?;
+    check_one_assignment(&inputs)?;
+    if let Some(sheet) = load_worksheet(&args.outputs)? {
+        for (_, results) in &mut inputs {
+            worksheet::add_emails(&sheet, results.header.submissions.iter_mut().map(|entry| &mut entry.origin));
+        }
+    }
     if let Some(assignment) = &args.assignment {
         let (plan, seeds) = backend.plan(assignment)?;
         replan(&mut inputs, &plan, &seeds)?;
@@ -172,6 +212,7 @@ fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failur
     check_outputs(merged.class.len(), &args.outputs)?;
     destinations::check(&args.outputs, &Inputs::of_merge(args))?;
     let overrides = Overrides::load_for(&args.results, &roster, &merged.plan)?;
+    print_how_to_get_times(&merged);
     let exit = publish(backend, &merged, &OtherStudents::among(&names, &merged), &overrides, &args.outputs)?;
     describe_page_paths(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
     if !merged.missing_shares.is_empty() {
@@ -224,7 +265,6 @@ const OUT_OF_TIME: &str = "Code that has used up its time may be correct, so it 
 /// Checks the requested reports first, rather than after hours of grading. Some are about one submission, and one needs
 /// its runner.
 fn check_outputs(submissions: usize, outputs: &Outputs) -> Result<(), Failure> {
-    outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
     match outputs.of_one().filter(|_| submissions != 1) {
         None if outputs.classroom50.is_some() => RunnerEnvironment::from_process_environment().map(drop),
         None => Ok(()),

@@ -11,6 +11,7 @@ use xtask::course::checkout;
 use xtask::system::files::{Route, is_standard_output};
 
 use crate::cli::{AutograderArgs, GradeArgs, MergeArgs, Outputs};
+use crate::formats::feedback;
 use crate::pages::{HANDOUT_LIST, pages_in};
 use crate::submissions::autograded;
 use crate::submissions::handed_in::is_handed_in;
@@ -192,6 +193,7 @@ fn destinations(outputs: &Outputs) -> Vec<Destination> {
     let files = [
         ("--html", outputs.html.as_ref().map(|folder| folder.join("index.html"))),
         ("--handout", outputs.handout.as_ref().map(|folder| folder.join(HANDOUT_LIST))),
+        ("--handout", outputs.handout.as_ref().map(|folder| folder.join(feedback::FILE))),
         ("--csv", outputs.csv.clone()),
         ("--gradebook", outputs.gradebook.clone()),
         ("--junit", outputs.junit.clone()),

@@ -6,6 +6,7 @@
 //! | [`json`] | programs: `faultlines/grade/v1` | all |
 //! | [`csv`] | scripts and spreadsheets | all |
 //! | [`gradebook`] | the platform that the class came from | all |
+//! | [`feedback`] | Moodle: the pages for students, in a zip | all |
 //! | [`junit`] | build servers | all |
 //! | [`gradescope`] | Gradescope: `results.json` | one submission |
 //! | [`autograder`] | Gradescope: the folder that makes it grade | none, it comes before |
@@ -24,6 +25,7 @@
 pub mod autograder;
 pub mod classroom50;
 pub mod csv;
+pub mod feedback;
 pub mod github;
 pub mod gradebook;
 pub mod gradescope;

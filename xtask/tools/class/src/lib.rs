@@ -6,6 +6,7 @@
 //! What goes in:
 //!
 //! - [`submissions`]: the exports of platforms, and folders and archives that anybody may have filled with anything.
+//! - `worksheet`: what Moodle's grading worksheet adds to its export; `times`: the times in such tables.
 //! - [`assignment`]: what was assigned and what it is worth; [`scores`]: scores, from the assignment and the results.
 //! - [`digest`]: fingerprints, by which a run that is resumed knows what it has graded.
 //!
@@ -72,8 +73,10 @@ pub mod slips;
 pub mod stages;
 pub mod store;
 pub mod submissions;
+mod times;
 pub mod toolchain;
 pub mod work;
+mod worksheet;
 
 #[cfg(test)]
 mod fakes;

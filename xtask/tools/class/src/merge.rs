@@ -34,6 +34,7 @@ pub struct Merged {
 /// # Errors
 /// If they can't have come from one run. The error says what doesn't fit and where it is.
 pub fn merge(inputs: Vec<(PathBuf, Results)>) -> Result<Merged, Failure> {
+    check_one_assignment(&inputs)?;
     let headers: Vec<(&PathBuf, &Header)> = inputs.iter().map(|(path, results)| (path, &results.header)).collect();
     let Some((first, rest)) = headers.split_first() else { return Ok(Merged::default()) };
     rest.iter().try_for_each(|other| check_compatible(*first, *other))?;
@@ -98,16 +99,42 @@ pub fn replan(inputs: &mut [(PathBuf, Results)], plan: &Plan, seeds: &str) -> Re
     Ok(())
 }
 
+/// Checks that all results are about the same exercises and stages. Otherwise they are those of different weeks, which
+/// no new grading would make fit.
+///
+/// # Errors
+/// If they are not.
+pub(crate) fn check_one_assignment(inputs: &[(PathBuf, Results)]) -> Result<(), Failure> {
+    let Some(((first, Results { header, .. }), rest)) = inputs.split_first() else { return Ok(()) };
+    let is_alike = |other: &Header| other.exercises == header.exercises && other.plan.has_the_stages_of(&header.plan);
+    match rest.iter().find(|(_, results)| !is_alike(&results.header)) {
+        None => Ok(()),
+        Some((other, _)) => Err(Failure::new(format!(
+            "{} was graded with {ANOTHER_ASSIGNMENT} than {}: it has other exercises or stages.\n\n{NO_TOTALS}",
+            other.display(),
+            first.display()
+        ))),
+    }
+}
+
+const NO_TOTALS: &str = "`merge` joins the shares or sections of one assignment. It does not add up a term: merge each \
+    assignment on its own with --gradebook FILE, and let your platform's grade book compute the totals \
+    (docs/grading/platforms.md).";
+
 /// Checks that two results were graded in the same way.
 fn check_compatible(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Result<(), Failure> {
     let mut differences = other.1.identity.differences(&one.1.identity);
-    let set_alike = one.1.plan == other.1.plan && one.1.exercises == other.1.exercises;
-    if !set_alike && !differences.contains(&ANOTHER_ASSIGNMENT) {
+    if one.1.plan != other.1.plan && !differences.contains(&ANOTHER_ASSIGNMENT) {
         differences.push(ANOTHER_ASSIGNMENT);
     }
     if !differences.is_empty() {
+        let advice = if one.1.plan.title == other.1.plan.title {
+            "Grade one of them again as the other was graded.".to_owned()
+        } else {
+            format!("{NO_TOTALS} If both are the same assignment, name its file after --assignment.")
+        };
         return Err(Failure::new(format!(
-            "{} was graded with {} than {}.\n\nGrade one of them again as the other was graded.",
+            "{} was graded with {} than {}.\n\n{advice}",
             other.0.display(),
             differences.join(" and "),
             one.0.display()

@@ -64,10 +64,14 @@ impl Roster {
         self.read.insert(name.to_owned());
     }
 
-    /// Whether a group may have members who are not known here. Only Gradescope's export names members.
+    /// Whether other shares may have members of groups, or email addresses, that are not known here. Only Gradescope's
+    /// export names members.
     pub fn may_lack_members(&self) -> bool {
-        self.read.len() < self.submissions.len()
-            && self.submissions.values().flatten().any(|origin| origin.platform == Platform::Gradescope)
+        let has_more_names = |origin: &Origin| match origin.platform {
+            Platform::Moodle => origin.students.iter().any(|student| student.email.is_some()),
+            platform => platform == Platform::Gradescope,
+        };
+        self.read.len() < self.submissions.len() && self.submissions.values().flatten().any(has_more_names)
     }
 
     /// Everybody who may be meant: the submission of that name, or else the students with that name, id or email.
@@ -83,7 +87,8 @@ impl Roster {
             return submissions;
         }
         let is_meant = |(student, named): &(&Student, Named)| {
-            [&student.name, &named.name].into_iter().chain(&student.id).chain(&student.email).any(is_typed)
+            [&student.name, &named.name].into_iter().chain(&student.id).any(is_typed)
+                || student.email.as_ref().is_some_and(|email| comparable(email).eq_ignore_ascii_case(&typed))
         };
         self.students().filter(is_meant).map(|(_, named)| named).collect()
     }

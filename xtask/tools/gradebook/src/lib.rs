@@ -5,7 +5,7 @@
 //! - [`names`]: a safe name for each student's file.
 //! - [`Entry`]: one student's score.
 //! - [`rows`]: entries in the columns of a [`Platform`].
-//! - [`Worksheet`]: entries in Moodle's grading worksheet.
+//! - [`Worksheet`]: entries in Moodle's grading worksheet; [`Participant`]: what it says about a student.
 
 mod entry;
 pub mod names;
@@ -18,4 +18,4 @@ mod worksheet;
 pub use entry::{Entry, left_out};
 pub use platform::{Platform, import_instructions, rows};
 pub use roster::id_in as participant_id;
-pub use worksheet::Worksheet;
+pub use worksheet::{Participant, Worksheet};

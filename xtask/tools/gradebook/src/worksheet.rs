@@ -18,6 +18,10 @@ use crate::plain::{self, hundredths};
 use crate::platform::last_modified;
 use crate::roster::{self, Rows, id_in};
 
+mod participants;
+
+pub use participants::Participant;
+
 /// A row has a few hundred bytes, unless it holds text that a student typed into Moodle.
 const LIMIT: Limit = Limit { what: "a worksheet", size_mib: 32 };
 
@@ -161,10 +165,6 @@ impl Worksheet {
     }
 
     fn modified_column(&self) -> Option<usize> {
-        let is_time = |cell: &str| {
-            let digits = cell.chars().filter(|c| c.is_numeric()).count();
-            cell.trim().trim_start_matches('\'') == "-" || (digits >= 5 && cell.chars().count() <= 80)
-        };
         let after = self.grade + 3..self.header.len();
         if self.is_english() {
             return after
@@ -184,6 +184,12 @@ impl Worksheet {
         let most = self.rows[0][self.grade + 1].trim();
         if most.contains(',') && most.ends_with('0') && !self.is_english() { "," } else { "." }
     }
+}
+
+/// Whether that looks like a time, or like the `-` that stands for none.
+fn is_time(cell: &str) -> bool {
+    let digits = cell.chars().filter(|c| c.is_numeric()).count();
+    cell.trim().trim_start_matches('\'') == "-" || (digits >= 5 && cell.chars().count() <= 80)
 }
 
 /// The cells of a participant's row, one for each heading. Spreadsheets add and drop empty cells at the end.

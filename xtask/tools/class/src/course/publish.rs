@@ -20,7 +20,7 @@ use crate::formats::autograder::{self, File};
 use crate::formats::classroom50::{self, RunnerEnvironment};
 use crate::formats::github::{self, Token};
 use crate::formats::gradebook::{self, Worksheet};
-use crate::formats::{csv, gradescope, json, junit, plain, table};
+use crate::formats::{csv, feedback, gradescope, json, junit, plain, table};
 use crate::model::{ClassReport, Graded};
 use crate::pages::{Audience, HANDOUT_LIST, OtherStudents, SimilarSources, Site};
 use crate::submissions::{short_list, shown};
@@ -156,6 +156,11 @@ fn write_handout(
 ) -> Result<(), Failure> {
     let site = Site::new(report, Audience::Learner).with_code(class);
     write_pages(&site, folder, others)?;
+    if let Some(feedback) = feedback::write(report, |graded| site.student(graded)) {
+        let path = folder.join(feedback::FILE);
+        write_through(&path, &feedback.zip).map_err(|error| cannot_write(&path, &error))?;
+        feedback.notes.iter().for_each(|note| eprintln!("{}: {note}", path.display()));
+    }
     write(&folder.join(HANDOUT_LIST), &site.list())
 }
 

@@ -83,6 +83,19 @@ fn results_that_were_graded_otherwise_are_refused() {
 }
 
 #[test]
+fn two_weeks_are_not_sent_back_to_be_graded_again() {
+    let class = class(2);
+    let changes: [fn(&mut Header); 2] =
+        [|header| header.exercises.truncate(1), |header| header.plan.title = Some("Week 2".to_owned())];
+    for change in changes {
+        let mut second = results(&class, None);
+        change(&mut second.header);
+        let message = refused(named([("week-1", results(&class, None)), ("week-2", second)]));
+        assert!(message.contains("does not add up a term") && !message.contains("Grade one of them"), "{message}");
+    }
+}
+
+#[test]
 fn shares_of_two_divisions_or_of_none_are_refused() {
     let class = class(4);
     let mixed = [("half", results(&class, Some("1/2"))), ("third", results(&class, Some("2/3")))];

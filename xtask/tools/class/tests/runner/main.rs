@@ -13,6 +13,7 @@ mod exports;
 mod groups;
 mod latecomers;
 mod mended;
+mod moodle;
 mod platforms;
 mod refused;
 mod replaced;
@@ -41,6 +42,7 @@ fn main() -> ExitCode {
     trials.extend(groups::trials());
     trials.extend(latecomers::trials());
     trials.extend(mended::trials());
+    trials.extend(moodle::trials());
     trials.extend(replaced::trials());
     trials.extend(uploads::trials());
     trials.extend(deadlines::trials());

@@ -15,11 +15,11 @@ use crate::disk::Kind;
 use crate::model::Platform;
 use crate::submissions::walk::Location;
 use crate::submissions::{short_list, shown};
+use crate::times;
 
 use scores::Scores;
 
 mod scores;
-mod times;
 
 pub(super) fn classroom(class_folder: &ClassFolder) -> Option<Export> {
     let prefix = class_folder.name.strip_suffix("submissions").filter(|prefix| prefix.ends_with('-'))?;

@@ -10,10 +10,10 @@ use intake::Limit;
 use spreadsheet::Row;
 use xtask::Failure;
 
-use super::times::{self, Order, Time};
 use crate::disk::Kind;
 use crate::submissions::exports::ClassFolder;
 use crate::submissions::shown;
+use crate::times::{self, Order, Time};
 
 pub(super) const FILE: &str = "scores.csv";
 

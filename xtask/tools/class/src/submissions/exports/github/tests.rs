@@ -1,9 +1,9 @@
 use rand::{RngExt, SeedableRng};
 use testkit::Scratch;
 
-use super::times;
 use crate::submissions::{Listing, entries};
 use crate::tests::course;
+use crate::times;
 
 const HEADINGS: &str = "username,email,datetime,submission_tag,late\n";
 

@@ -1,24 +1,24 @@
-//! The times in `scores.csv`: those in tags, and those in cells that a spreadsheet may have rewritten.
+//! The times in a platform's tables: those in cells that a spreadsheet may have rewritten, and Classroom 50's tags.
 
 use std::fmt;
 
 use chrono::{DateTime, Datelike, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime, SecondsFormat};
 
-pub(super) type Time = DateTime<FixedOffset>;
+pub(crate) type Time = DateTime<FixedOffset>;
 
 /// No spelling of a time is longer.
 const MAX_LENGTH: usize = 64;
 
 /// What comes first in a date such as `03/04/2026`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Order {
+pub(crate) enum Order {
     Day,
     Month,
 }
 
 /// The time in a cell.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Read {
+pub(crate) struct Read {
     pub time: Time,
     /// If not, it was read as UTC.
     pub has_zone: bool,
@@ -26,7 +26,7 @@ pub(super) struct Read {
 
 /// Why a cell is not read. It is displayed as the rest of a sentence that begins with the cell.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Unclear {
+pub(crate) enum Unclear {
     NoTime,
     DayOrMonth,
 }
@@ -42,7 +42,7 @@ impl fmt::Display for Unclear {
 
 impl Order {
     /// The order in a column, if a date in it shows one and none shows the other.
-    pub(super) fn of<'c>(cells: impl Iterator<Item = &'c str>) -> Option<Order> {
+    pub(crate) fn of<'c>(cells: impl Iterator<Item = &'c str>) -> Option<Order> {
         let mut shown = cells.filter_map(|cell| match readings(parts(cell)?.0) {
             [Some(_), None] => Some(Order::Day),
             [None, Some(_)] => Some(Order::Month),
@@ -53,13 +53,13 @@ impl Order {
 }
 
 /// As RFC 3339 writes it, and Classroom 50 does.
-pub(super) fn written(time: Time) -> String {
+pub(crate) fn written(time: Time) -> String {
     time.to_rfc3339_opts(SecondsFormat::AutoSi, true)
 }
 
 /// The time in `submit/2026-11-22T10-11-12Z-1f2e3d4`, or in `submit/20261122T101112Z`, which courses tell students to
 /// make by hand.
-pub(super) fn of_tag(tag: &str) -> Option<Time> {
+pub(crate) fn of_tag(tag: &str) -> Option<Time> {
     let stamp = tag.strip_prefix("submit/")?;
     let read = |format| NaiveDateTime::parse_and_remainder(stamp, format).ok();
     let (time, _) = ["%Y-%m-%dT%H-%M-%SZ", "%Y%m%dT%H%M%SZ"].into_iter().find_map(read)?;
@@ -67,7 +67,7 @@ pub(super) fn of_tag(tag: &str) -> Option<Time> {
 }
 
 /// The time in a cell of a column that has this order.
-pub(super) fn of_cell(cell: &str, order: Option<Order>) -> Result<Read, Unclear> {
+pub(crate) fn of_cell(cell: &str, order: Option<Order>) -> Result<Read, Unclear> {
     if let Ok(time) = DateTime::parse_from_rfc3339(cell) {
         return Ok(Read { time, has_zone: true });
     }

@@ -8,7 +8,7 @@ use report::ExerciseStatus;
 use crate::Context;
 use crate::course::lookup::Pair;
 use crate::course::progress::{Progress, Score, Sources};
-use crate::course::syllabus::{Followed, Position};
+use crate::course::syllabus::{Followed, Position, Task};
 use crate::course::{Chapter, Course, Exercise, Staged};
 
 /// A learner's place in the course.
@@ -166,10 +166,11 @@ impl<'a> Route<'a> {
         let next = |(chapter, exercise): Pair<'a>, reason| Next { chapter, exercise, reason };
         if let Some(followed) = self.followed {
             let pair = |position: &Position<'a, 'a>| (position.task.chapter, position.task.exercise);
-            let (done, open): (Vec<_>, Vec<_>) =
-                followed.positions().into_iter().partition(|position| position.task.is_done(&self.progress));
-            let edited = done.iter().filter(|position| self.is_edited(&position.task.exercise.id));
-            let tasks = open.iter().map(|position| next(pair(position), Reason::Task(*position)));
+            let all = followed.positions();
+            let is_edited = |task: &Task<'_>| task.is_done(&self.progress) && self.is_edited(&task.exercise.id);
+            let edited = all.iter().filter(|position| is_edited(position.task));
+            let open = all.iter().filter(|position| position.task.is_open(&self.progress));
+            let tasks = open.map(|position| next(pair(position), Reason::Task(*position)));
             return tasks.chain(edited.map(|position| next(pair(position), Reason::Edited))).collect();
         }
         let order = self.progress.order(self.course);

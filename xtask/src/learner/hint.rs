@@ -145,7 +145,7 @@ fn way_on(
     }
     let after = followed.and_then(|followed| Some((&followed.syllabus, followed.week_after(&exercise.id, stage)?)));
     let is_all_that_is_left = followed.is_some_and(|followed| {
-        followed.positions().iter().all(|it| it.task.exercise.id == exercise.id || it.task.is_done(progress))
+        followed.positions().iter().all(|it| it.task.exercise.id == exercise.id || !it.task.is_open(progress))
     });
     ways + &match after {
         _ if is_all_that_is_left => String::new(),

@@ -23,7 +23,7 @@ impl<'c> SyllabusView<'_, 'c> {
                 @for week in &self.followed.syllabus.weeks {
                     @let is_done = week.is_done(self.route.progress());
                     @let label = format!("{}, {}: {}", week.label(), week.subject(), if is_done { "passed" } else { "not passed yet" });
-                    @let open = week.tasks.iter().find(|task| !task.is_done(self.route.progress()));
+                    @let open = week.tasks.iter().find(|task| task.is_open(self.route.progress()));
                     @if let Some(task) = open.or(week.tasks.first()) {
                         li {
                             a.kept[is_done] href=(address(task.chapter, Some(task.exercise))) title=(label) aria-label=(label) aria-current=[week.tasks.iter().any(is_here).then_some("true")] {
@@ -62,7 +62,7 @@ impl<'c> SyllabusView<'_, 'c> {
         let all = self.followed.positions();
         let places = || (0..all.len()).filter(|place| all[*place].task.exercise.id == exercise.id);
         let place =
-            places().find(|place| !all[*place].task.is_done(self.route.progress())).or_else(|| places().next_back())?;
+            places().find(|place| all[*place].task.is_open(self.route.progress())).or_else(|| places().next_back())?;
         let is_other = |position: &&Position<'_, '_>| position.task.exercise.id != exercise.id;
         Some([all[..place].iter().rfind(is_other).copied(), all[place..].iter().find(is_other).copied()])
     }

@@ -73,6 +73,7 @@ impl Learner {
         scratch.write("docs/syllabuses/part/week-01.toml", "exercise = [{ id = 'clock', up_to = 1 }]");
         scratch.write("docs/syllabuses/part/week-02.toml", "exercise = [{ id = 'long_a' }, { id = 'clock' }]");
         scratch.write("docs/syllabuses/tiny/week-01.toml", "exercise = [{ id = 'extra', up_to = 1 }]");
+        scratch.write("docs/syllabuses/alone/week-01.toml", "exercise = [{ id = 'warm' }, { id = 'long_a' }]");
         let course = Course::load(&scratch.0).unwrap();
         let course = if is_in_a_class { course.for_a_class() } else { course };
         let context = Context { root: scratch.0.clone(), course, paint: Paint::plain() };
@@ -238,7 +239,7 @@ fn no_two_screens_contradict_each_other() {
                     None
                 }
                 _ => {
-                    learner.choose(random.choice([None, None, Some("part"), Some("tiny")]).unwrap());
+                    learner.choose(random.choice([None, None, Some("part"), Some("tiny"), Some("alone")]).unwrap());
                     None
                 }
             };

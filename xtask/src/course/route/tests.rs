@@ -163,6 +163,7 @@ impl Learner {
         let passed = course.chapters.iter().filter(|it| it.passes(|id| self.really_passes(id))).count();
         let score = format!("{passed} of {} chapters", CHAPTERS.len());
         claim(listed.contains(&score), "`list` has the score");
+        claim(route.is_complete() == (passed == CHAPTERS.len()), "the course is complete if all chapters pass");
         for chapter in &course.chapters {
             claim(route.chapter_passes(chapter) == route.to_do(chapter).is_empty(), "a chapter lacks what is to do");
             for exercise in &chapter.exercises {
@@ -195,7 +196,7 @@ impl Learner {
             let count = printed.lines().find(|line| line.starts_with(&chapter.id) && line.contains(" required "));
             claim(count.is_none_or(|line| line.contains("to do") != passes), "a chapter that passes lacks nothing");
         }
-        if says("completed the course") {
+        if says("completed the course") || is_about_the_course && followed.is_none() && route.is_complete() {
             claim(says("cargo xtask project"), "the ending names `project`");
             claim(says("`last`") || route.progress().passed("last"), "the ending leads to the finale");
         }

@@ -31,6 +31,7 @@ pub mod lineage;
 pub mod lists;
 mod load;
 pub mod lookup;
+pub(crate) mod paths;
 pub mod playable;
 pub mod progress;
 pub mod project;
@@ -38,6 +39,7 @@ pub mod recorded_runs;
 pub mod recordings;
 pub mod repository;
 pub mod required;
+pub mod route;
 pub mod scan;
 pub mod solved_puzzles;
 pub mod source;
@@ -67,7 +69,7 @@ pub(crate) const LIMIT: Limit = Limit { what: "a TOML file of the course", size_
 pub struct Course {
     /// The course's name.
     pub title: String,
-    /// Where the course is published. Without it, a git remote is taken.
+    /// Where readers are sent to get the course.
     #[serde(default)]
     pub repository: Option<WebAddress>,
     /// Where the book is published.

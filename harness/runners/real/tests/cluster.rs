@@ -206,8 +206,8 @@ fn send_command(mut connection: &TcpStream, command: &str) -> String {
 fn the_solution_is_linearizable_while_nodes_are_killed() {
     let folder = tempfile::tempdir().unwrap();
     let mut cluster = Cluster::start("solution", folder.path(), Some(Load { seconds: 4, kills: 6, clients: 4 }));
-    let axis = std::iter::from_fn(|| cluster.next()).find(|line| line.contains("└──")).expect("there is a chart");
-    assert!((40..=60).contains(&axis.chars().count()), "{axis}");
+    let chart = std::iter::from_fn(|| cluster.next()).find(|text| text.contains("└┬")).expect("there is a chart");
+    assert!(chart.lines().all(|line| line.chars().count() <= 60), "{chart}");
     cluster.ends_with(0, "of unknown outcome, 6 kills (1 of them of 3 nodes at once).");
     assert!(std::fs::read_to_string(folder.path().join("latency.svg")).unwrap().contains("median"));
 }

@@ -22,8 +22,11 @@ const SEEDS: u64 = 40;
 const STEPS: usize = 50;
 const STAGES: usize = 2;
 
+/// An id, and further keys of its table.
+type Entry = (&'static str, &'static str);
+
 /// Chapter 1 passes with `long_a` and `long_b`, or outside a class with `warm` and `long_a`.
-const CHAPTERS: [(&str, &str, &[(&str, &str)]); 2] = [
+const CHAPTERS: [(&str, &str, &[Entry]); 2] = [
     (
         "ch01",
         "route = ['warm', 'long_a']",
@@ -53,7 +56,7 @@ struct Learner {
 
 impl Learner {
     fn new(is_in_a_class: bool) -> Learner {
-        let exercise = |(id, more): &(&str, &str)| {
+        let exercise = |(id, more): &Entry| {
             let stage = |n| format!("{{ name = 's{n}', title = 'S', hints = ['a', 'b', 'c'] }}");
             let check = |n| format!("{{ name = 'p{n}', points = 1, stage = 's{n}' }}");
             let stages = Vec::from_iter((1..=STAGES).map(stage)).join(", ");

@@ -1,9 +1,9 @@
-//! Runs in which a deep check has refused a correct solution, because a rule or a world was wrong. A deep check takes too
+//! Runs in which a deep check has refused a correct program, because a rule or a world was wrong. A deep check takes too
 //! long for the ordinary tests, so these runs are replayed on their own.
 //!
-//! A run in which the program was wrong is not listed here. That program is a mutant, which an ordinary check catches.
+//! A run in which the program was wrong is not listed here. That program is corrected, or is kept as a mutant.
 
-use crate::checkout::Checkout;
+use crate::checkout::{Checkout, FLAKY_RPC};
 
 const TOKENS: [&str; 6] = [
     // Two crashes of a node touch, or overlap.
@@ -24,4 +24,13 @@ fn the_solutions_pass_the_runs_that_have_refused_them() {
     for token in TOKENS {
         checkout.run(&["replay", token, "--solutions"]).exits(0).says("This schedule keeps the promise");
     }
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn a_client_that_waits_for_its_budget_is_not_blamed_for_late_replies() {
+    let checkout = Checkout::fresh();
+    checkout.write(FLAKY_RPC, checkout.read("harness/ch01/src/flaky_rpc/specimens/variants/actor.rs"));
+    let token = "flaky_rpc/calls_succeed_again_after_an_outage@1.875800015.all.98609e54.c2_2";
+    checkout.run(&["replay", token]).exits(0).says("This schedule keeps the promise");
 }

@@ -41,8 +41,9 @@ const WRONG: [Wrong; 4] = [
         programs: &[SOLUTION, "ages", "beating", "doubles_to_the_pause", "probing"],
         last_release: "ac5188de",
     },
-    // A burst of commands makes it exceed the limit on messages (fine print 7).
-    Wrong { exercise: "raft", programs: &["ticks"], last_release: "ac5188de" },
+    // A burst of commands makes `ticks` exceed the limit on messages (fine print 7). After two split votes, `elects_late`
+    // misses the deadline for a new leader.
+    Wrong { exercise: "raft", programs: &["ticks", "elects_late"], last_release: "ac5188de" },
     // Both may draw the same instance twice, so the slower of two instances can get more than 0.6 times the mean.
     Wrong { exercise: "moving_targets", programs: &["latency_average", "two_choices_actor"], last_release: "ac5188de" },
 ];

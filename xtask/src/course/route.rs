@@ -37,14 +37,12 @@ pub struct Next<'a> {
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub enum Reason<'a> {
-    /// A chapter needs it, it is a warm-up, or the learner is working on it.
+    /// It has not passed, and is next in the order of the course.
     Open,
     /// It is this task of the syllabus.
     Task(Position<'a, 'a>),
     /// Nothing else is required, but it was edited after it had passed, so it counts only once it is checked again.
     Edited,
-    /// All chapters pass, and it is optional.
-    Optional,
 }
 
 impl<'a> Route<'a> {
@@ -131,11 +129,6 @@ impl<'a> Route<'a> {
         self.course.chapters.iter().flat_map(to_do).filter(|(_, exercise)| self.progress.passed(&exercise.id)).collect()
     }
 
-    /// The exercises of the course's [finale](Course::finale) that have not passed.
-    pub fn rest_of_the_finale(&self) -> Vec<&'a Exercise> {
-        self.progress.rest_of_the_finale(self.course).map(|(_, exercise)| exercise).collect()
-    }
-
     /// The learner's stage: the highest that they have reached, but none beyond what their syllabus asks for so far.
     /// There is none if the exercise [is done](Route::is_done), or has no stages.
     pub fn stage(&self, exercise: &'a Exercise) -> Option<Staged<'a>> {
@@ -174,10 +167,9 @@ impl<'a> Route<'a> {
             return tasks.chain(edited.map(|position| next(pair(position), Reason::Edited))).collect();
         }
         let order = self.progress.order(self.course);
-        let optional = if self.is_complete() { Reason::Optional } else { Reason::Open };
         let first = order.first.into_iter().map(|pair| next(pair, Reason::Open));
         let edited = self.to_check_again().into_iter().map(|pair| next(pair, Reason::Edited));
-        first.chain(edited).chain(order.rest.into_iter().map(|pair| next(pair, optional))).collect()
+        first.chain(edited).chain(order.rest.into_iter().map(|pair| next(pair, Reason::Open))).collect()
     }
 }
 

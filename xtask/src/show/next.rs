@@ -170,7 +170,7 @@ pub(super) fn step_to<'a>(context: &Context, route: &Route<'a>, next: Next<'a>, 
             return format!("{}   check your edit: cargo xtask check {}\n", context.paint.dim("next:"), exercise.id);
         }
         Reason::Task(position) => position.task.part(),
-        Reason::Open | Reason::Optional => String::new(),
+        Reason::Open => String::new(),
     };
     lesson_advice(context, chapter, exercise, route.stage(exercise), before, &part)
 }

@@ -124,9 +124,11 @@ impl Part {
         Part { label, shape: Shape::Ring { slices: slices.into_iter().collect() } }
     }
 
-    /// About how much memory it takes.
+    /// About how much memory it takes. The estimate is the same on every platform, so that a run is recorded up to the
+    /// same event in a browser and in a terminal.
     pub fn size_bytes(&self) -> usize {
-        let of_text = |text: &String| size_of::<String>() + text.len();
+        const EMPTY_STRING_BYTES: usize = 24;
+        let of_text = |text: &String| EMPTY_STRING_BYTES + text.len();
         match &self.shape {
             Shape::Role { text, .. } | Shape::Value { text } => of_text(text),
             Shape::Cells { cells, .. } => cells.iter().map(|cell| of_text(&cell.text)).sum(),

@@ -23,6 +23,9 @@ const SHORT_BYTES: usize = 160;
 /// After this much text in one run, states and prints are no longer recorded.
 const MAX_RUN_BYTES: usize = 24_000_000;
 
+/// What a print counts besides its text. `size_of` would give another number in a browser, and so another record.
+const PRINT_OVERHEAD_BYTES: usize = 64;
+
 impl Trace {
     /// Declares that the first lanes are nodes. The trace is inspected if it is not quiet and this is called
     /// [`during`](super::during) an inspection.
@@ -191,7 +194,7 @@ impl Trace {
         handler.handled.into_iter().for_each(|handled| self.inspection.calls.record(node, handled));
         for (at_us, text) in handler.printed {
             if self.records_states() {
-                self.inspection.spent_bytes += text.len() + size_of::<Change>();
+                self.inspection.spent_bytes += text.len() + PRINT_OVERHEAD_BYTES;
                 self.push_change(node, Changed::Printed { at_us, text });
             }
         }

@@ -275,11 +275,13 @@ fn q_closes_a_lesson_before_it_quits() {
     }
 }
 
+const QUESTION: &str =
+    "text = 'Is it so?'\nchoice = [{ text = 'No.', why = 'It is.' }, { text = 'Yes.', why = 'Quite.', right = true }]";
+
 #[test]
 fn one_key_answers_the_question_in_watch_and_in_its_command_and_check_does_not_wait_for_one() {
-    let question = "text = 'Is it so?'\nchoice = [{ text = 'No.', why = 'It is.' }, { text = 'Yes.', why = 'Quite.', right = true }]";
     let start = |name, args: &[&str]| {
-        Session::with_files(name, args, "// passes\n", &[("lessons/questions/first.toml", question)])
+        Session::with_files(name, args, "// passes\n", &[("lessons/questions/first.toml", QUESTION)])
     };
     let mut watch = start("question-watch", &["watch", "first", "--no-deep"]);
     watch.sees("Is it so?");
@@ -298,6 +300,23 @@ fn one_key_answers_the_question_in_watch_and_in_its_command_and_check_does_not_w
     let mut check = start("question-check", &["check", "first"]);
     check.sees("cargo xtask question first NUMBER");
     assert!(check.ends().success());
+}
+
+#[test]
+fn a_digit_gives_no_answer_away_while_later_stages_are_open() {
+    let course = course_with_stages();
+    let files = [
+        ("course.toml", course.as_str()),
+        ("docs/syllabuses/way/step-1.toml", "exercise = [{ id = 'first', up_to = 'a' }]"),
+        ("harness/syllabus.toml", "name = 'way'"),
+        ("lessons/questions/first.toml", QUESTION),
+    ];
+    let mut session = Session::with_files("early-digit", &["watch", "--no-deep"], "// passes\n", &files);
+    session.sees("first passes up to stage 1");
+    session.press('2');
+    session.press('q');
+    // With an answer on the screen, that key would only close it.
+    assert!(session.ends().success());
 }
 
 #[test]

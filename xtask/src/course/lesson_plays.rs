@@ -172,6 +172,13 @@ pub fn request(start: Option<&str>, steps: &[Step]) -> Request {
     Request { token: start.map(str::to_owned), moves: moves.collect(), until_ms }
 }
 
+/// The example that `ID/NAME` names, with the id of its exercise.
+pub(crate) fn example<'t>(root: &Path, target: &'t str) -> Result<(&'t str, Example), String> {
+    let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
+    let example = LessonPlays::load(root, id)?.examples.into_iter().find(|example| example.name == name);
+    Ok((id, example.ok_or_else(|| format!("{} has no example `{name}`", path(id)))?))
+}
+
 impl LessonPlays {
     /// The examples and puzzles of an exercise; none if it has no file.
     ///

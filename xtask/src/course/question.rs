@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 
-use super::lesson_plays::{self, Example, LessonPlays};
+use super::lesson_plays::{self, Example};
 use crate::system::settings;
 
 /// Each choice has a digit as its key.
@@ -40,6 +40,11 @@ pub(crate) fn path(id: &str) -> String {
     format!("lessons/questions/{id}.toml")
 }
 
+/// Whether an exercise has a question, even one that can't be used.
+pub(crate) fn exists(root: &Path, id: &str) -> bool {
+    root.join(path(id)).exists()
+}
+
 impl Question {
     /// The question of an exercise, if it has one. An error begins with the name of the file.
     pub fn load(root: &Path, id: &str) -> Result<Option<Question>, String> {
@@ -59,9 +64,7 @@ impl Question {
             return Err("exactly one choice needs `right = true`".to_owned());
         }
         if let Some(run) = &self.run {
-            let (id, name) = run.split_once('/').ok_or_else(|| format!("`{run}` is not of the form ID/NAME"))?;
-            let example = LessonPlays::load(root, id)?.examples.into_iter().find(|example| example.name == name);
-            let example = example.ok_or_else(|| format!("{} has no example `{name}`", lesson_plays::path(id)))?;
+            let (id, example) = lesson_plays::example(root, run)?;
             self.example = Some((id.to_owned(), example));
         }
         Ok(self)

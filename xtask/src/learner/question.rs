@@ -49,7 +49,7 @@ fn read_choice(count: usize) -> Option<usize> {
 
 fn no_question(context: &Context, id: &str) -> Failure {
     let all = context.course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|it| it.id.as_str());
-    let others = Vec::from_iter(all.filter(|id| context.root.join(question::path(id)).exists()));
+    let others = Vec::from_iter(all.filter(|id| question::exists(&context.root, id)));
     let advice = if others.is_empty() { "No exercise has one" } else { "These exercises have one: " };
     Failure::new(format!("`{id}` has no question.\n\n{advice}{}.", others.join(", ")))
 }

@@ -362,7 +362,7 @@ impl Watch<'_> {
         for pair in summary.exercises().filter_map(|result| self.context.course.exercise(&result.id)) {
             let passes = self.context.paint.good(&format!("✓ {} passes. Well done!", pair.1.id));
             // It is read beside the next exercise, whose lesson the key shows.
-            let question = show::question::after_a_pass(&self.context, &pair.1.id, Pointer::Command);
+            let question = show::question::after_a_pass(&self.context, &pair.1.id);
             let note = format!("{passes}\n\n{question}{}", self.achieved(pair, Pointer::Command));
             self.notes.push(note.trim_end().to_owned());
         }
@@ -446,6 +446,7 @@ impl Watch<'_> {
         screen.keys = &keys;
         let page = screen.draw(self.context.paint, size, self.scroll);
         self.model.show_text_below(has_text_below);
+        self.model.offer_choices(self.choices());
         (self.top, self.window) = (page.scroll, page.window);
         let gone = |error: std::io::Error| Failure::new(format!("The terminal can't be written: {error}."));
         self.terminal.show(&page.text, size.columns).map_err(gone)

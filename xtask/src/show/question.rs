@@ -9,11 +9,12 @@ use crate::course::question::Question;
 use crate::{Context, Paint};
 
 /// What `check` and `watch` show when an exercise has passed, followed by a blank line. It is empty without a question.
-pub(crate) fn after_a_pass(context: &Context, id: &str, pointer: Pointer) -> String {
+pub(crate) fn after_a_pass(context: &Context, id: &str) -> String {
     match Question::load(&context.root, id) {
         Ok(None) => String::new(),
         Ok(Some(question)) => {
-            format!("{}{}\n", asked(context.paint, id, &question), how_to_answer(context.paint, id, &question, pointer))
+            let paint = context.paint;
+            format!("{}{}\n", asked(paint, id, &question), how_to_answer(paint, id, &question, Pointer::Command))
         }
         Err(why) => note(context.paint, &why) + "\n",
     }

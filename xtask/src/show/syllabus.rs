@@ -42,7 +42,7 @@ pub(super) fn next_lines<'a>(
         is_checked && (request.selection.explicit || !task.is_done(learner.before.progress()))
     };
     let ungraded = ungraded::text(context.paint, &learner.standing.ungraded);
-    let question = next::closing_question(context, next::exercise_to_ask_about(run, learner));
+    let question = next::closing_question(run, learner);
     let early_end = early_end(context, followed, progress, is_news);
     let gap = if focus.is_some_and(is_begun) { "" } else { "\n" };
     format!("{ungraded}{question}{early_end}{step}{gap}{}\n", how_far(followed, progress))

@@ -95,7 +95,8 @@ fn timeline(paint: Paint, operations: &[RegisterOperation]) -> String {
             Access::Read(Some(value)) => format!("read → {value}"),
             Access::Read(None) => "read → nil".to_owned(),
         };
-        let (from, to) = (column(called_us), column(returned_us));
+        let from = column(called_us);
+        let to = column(returned_us);
         format!("  {ms:>9}  {client:<6}  {what:10}  {:from$}├{}┤\n", "", "─".repeat(to.saturating_sub(from + 1)))
     };
     paint.dim("         ms  client  operation") + "\n" + &String::from_iter(operations.iter().map(line))

@@ -34,7 +34,8 @@ pub(super) fn measure(nodes: Nodes<Consensus>) -> Option<Vec<(&'static str, f64)
     let single = meter.one_at_a_time(&load)?;
     // Followers often learn of a commit from a heartbeat. The first of these commands ends with one, so that the next
     // has the longest wait.
-    let (world, next) = (&mut meter.world, REQUESTS + 2);
+    let world = &mut meter.world;
+    let next = REQUESTS + 2;
     let first_ms = submit(world, leader, next..next + 1)?.last_ms;
     let single_last_ms = first_ms.max(submit(world, leader, next + 1..next + 2)?.last_ms);
     // No reply is in flight when the burst begins.

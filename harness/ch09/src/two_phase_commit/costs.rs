@@ -70,7 +70,8 @@ fn burst(
     coordinator: NodeId,
     transfer: impl Fn(u32) -> Either<Transfer, Infallible>,
 ) -> Option<Burst> {
-    let (start_ms, syncs_before) = (world.now_ms(), world.writing_syncs());
+    let start_ms = world.now_ms();
+    let syncs_before = world.writing_syncs();
     let requested_ms = |reference: u32| start_ms + u64::from(reference);
     for reference in 1..=REQUESTS {
         world.input_at_ms(requested_ms(reference), coordinator, transfer(reference), None);

@@ -149,7 +149,7 @@ pub struct Model {
     detour: Option<usize>,
     /// How many pages there are to read.
     pages: usize,
-    /// How many choices the question of the current exercise has; 0 if it has none.
+    /// How many choices the question of the current exercise has; 0 if none is due.
     choices: usize,
     /// Whether the text on the screen goes on below it.
     has_text_below: bool,

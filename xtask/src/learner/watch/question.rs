@@ -19,7 +19,6 @@ impl Watch<'_> {
             self.warn([why]);
             None
         });
-        self.model.offer_choices(question.as_ref().map_or(0, |question| question.choices.len()));
         self.asking = Asking { question, is_answered: false };
     }
 
@@ -27,13 +26,23 @@ impl Watch<'_> {
         self.asking.is_answered |= matches!(self.model.view(), View::Answer(_));
     }
 
+    /// The question, if the exercise has passed. A syllabus may be content with the first stages, but the question is
+    /// about the whole exercise.
+    fn due_question(&self) -> Option<&Question> {
+        let has_passed = self.model.passes() && self.progress.passed(self.model.exercise());
+        if has_passed { self.asking.question.as_ref() } else { None }
+    }
+
+    /// How many digits answer the question.
+    pub(super) fn choices(&self) -> usize {
+        self.due_question().map_or(0, |question| question.choices.len())
+    }
+
     /// The question and an empty line, if it is due; or else nothing.
     pub(super) fn question(&self) -> String {
-        let id = self.model.exercise();
-        // A syllabus may be content with the first stages, but the question is about the whole exercise.
-        let has_passed = self.model.running().is_none() && self.model.passes() && self.progress.passed(id);
-        match &self.asking.question {
-            Some(question) if has_passed && !self.asking.is_answered => {
+        match self.due_question() {
+            Some(question) if self.model.running().is_none() && !self.asking.is_answered => {
+                let id = self.model.exercise();
                 let paint = self.context.paint;
                 format!("{}{}\n", asked(paint, id, question), how_to_answer(paint, id, question, Pointer::Key))
             }

@@ -29,13 +29,12 @@ pub(super) struct Place<'a> {
 
 /// An example. The text around it does not need it, so the terminal leaves it out.
 pub(super) fn example(Place { medium, root, .. }: Place<'_>, target: &str) -> Result<String, String> {
-    let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
     if medium == Medium::Terminal {
         return Ok(String::new());
     }
+    let (id, example) = lesson_plays::example(root, target)?;
+    let name = &example.name;
     let file = lesson_plays::path(id);
-    let example = LessonPlays::load(root, id)?.examples.into_iter().find(|example| example.name == name);
-    let example = example.ok_or_else(|| format!("{file} has no example `{name}`"))?;
     let timeline = Timeline::load(root, id, &example).map_err(|why| format!("{file}: `{name}`: {why}"))?;
     let json = timeline.map(|timeline| serde_json::to_string(&timeline).expect("a timeline has only string keys"));
     let escaped = |json: String| json.replace('&', "&amp;").replace('\'', "&#39;").replace('<', "&lt;");

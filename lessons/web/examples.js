@@ -227,10 +227,8 @@ const Examples = (() => {
     const figures = [...document.querySelectorAll("figure.nodes[data-example]")];
     const examples = figures.filter(({ dataset }) => dataset.timeline).map((figure) => new Example(figure));
     const undrawn = new Set(figures.filter(({ dataset }) => !dataset.timeline).map(({ dataset }) => dataset.nodes));
-    for (const example of examples) {
-      example.layOut();
-      followWidth(example);
-    }
+    examples.forEach((example) => example.layOut());
+    examples.forEach(followWidth);
     const withInsets = (example) => example.drawInsets().catch((error) => {
       console.info(`The example ${example.figure.id} lacks the states of its nodes.`, error);
       undrawn.add(example.figure.dataset.nodes);

@@ -234,6 +234,7 @@
   }
 
   async function present(deck, wayOut) {
+    deck.closest("main").classList.add("presenting");
     await Paper.drawn;
     await Promise.allSettled(all("img", deck).map((picture) => picture.decode()));
     deck.presentation = new Presentation(deck, wayOut);

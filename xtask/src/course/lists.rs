@@ -14,6 +14,7 @@
 
 use std::fmt::Write as _;
 use std::fs;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::course::checkout::relative;
@@ -139,13 +140,18 @@ pub fn is_in(text: &str) -> bool {
     text.contains(BEGIN) && text.contains(END)
 }
 
-/// The text with this list between its markers.
-fn replaced(text: &str, list: &str) -> Option<String> {
+/// The bytes of the lines between the markers.
+pub(crate) fn range_in(text: &str) -> Option<Range<usize>> {
     let begin = text.find(BEGIN)?;
     let from = begin + text[begin..].find('\n')? + 1;
     let until = from + text[from..].find(END)?;
-    let until = text[..until].rfind('\n')? + 1;
-    Some(format!("{}{list}{}", &text[..from], &text[until..]))
+    Some(from..text[..until].rfind('\n')? + 1)
+}
+
+/// The text with this list between its markers.
+fn replaced(text: &str, list: &str) -> Option<String> {
+    let range = range_in(text)?;
+    Some(format!("{}{list}{}", &text[..range.start], &text[range.end..]))
 }
 
 fn features(chapter: &Chapter, manifest: &str, of_code: bool) -> String {

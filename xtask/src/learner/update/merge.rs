@@ -15,6 +15,7 @@ use crate::course::lists;
 mod against_git;
 mod changes;
 mod meaning;
+mod titles;
 #[cfg(test)]
 mod toml_tests;
 
@@ -66,6 +67,8 @@ pub(super) fn merge(path: &str, texts: Texts<'_>) -> Option<Merged> {
     let [base_has_bom, mine_has_bom, new_has_bom] = all.map(|text| text.starts_with(BOM));
     let has_bom = if mine_has_bom == base_has_bom { new_has_bom } else { mine_has_bom };
     let [base, mine, new] = all.map(|text| text.strip_prefix(BOM).unwrap_or(text));
+    let retitled = if path.ends_with(".md") { titles::as_in_new(Texts { base, mine, new }) } else { None };
+    let [base, mine] = retitled.as_ref().map_or([base, mine], |[base, mine]| [base, mine]);
     let texts = Texts { base, mine, new };
     let lines = by_lines(texts, has_lists(path, new));
     let is_toml = (path.ends_with(".toml") || path == LOCK) && meaning::parse(new).is_some();

@@ -20,9 +20,9 @@ const WAY: [(&str, &[&str]); 6] = [
 /// The lessons that an output sends the learner to. Pages that belong to no exercise are left out, and so is the link to an
 /// earlier stage that states the broken promise.
 fn lessons(output: &str) -> Vec<&str> {
-    let commands = output.split("cargo xtask lesson ").skip(1);
-    let pages = commands.filter_map(|rest| rest.split(['`', '\n']).next());
-    pages.filter(|page| page.contains('/') && !page.contains(" (stage ")).collect()
+    let lines = output.lines().filter(|line| !line.starts_with("        stage "));
+    let commands = lines.flat_map(|line| line.split("cargo xtask lesson ").skip(1));
+    commands.filter_map(|rest| rest.split('`').next()).filter(|page| page.contains('/')).collect()
 }
 
 #[test]

@@ -57,8 +57,8 @@ fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader
 
     checkout.run(&["syllabus", "--drop"]).exits(0);
     checkout.run(&["list"]).exits(0).says("stage 5 of 5").says("31/39");
-    // The chapter of the last edit comes first, and `paxos` is its first open exercise.
-    checkout.run(&["hint"]).exits(0).says("paxos, stage 1");
+    // The exercise of the last checked edit comes first, even though it is optional.
+    checkout.run(&["hint"]).exits(0).says("replicated_kv, stage 4");
 }
 
 const RUN: [&str; 6] = ["run", "replicated_kv", "--log", "raft", "--port", "27431"];

@@ -18,8 +18,8 @@ pub(crate) struct Order<'c> {
 }
 
 impl Progress {
-    /// Among the required exercises, the [chapter at hand](Progress::chapter_at_hand) comes before the others, and an
-    /// exercise that is begun comes before a stub.
+    /// The exercise that was edited last comes first, until it passes. Among the required exercises, the
+    /// [chapter at hand](Progress::chapter_at_hand) comes before the others, and one that is begun comes before a stub.
     pub(crate) fn order<'c>(&self, course: &'c Course) -> Order<'c> {
         let at_hand = self.chapter_at_hand(course).map(|chapter| &chapter.id);
         let open = || pairs(course).filter(|(_, it)| !self.passed(&it.id));

@@ -20,8 +20,8 @@ pub(super) struct Outlook<'a> {
     deep_check: Option<&'a str>,
     /// The exercises whose pass is worth a word.
     solved: Vec<&'a Exercise>,
-    /// The question that is asked, or nothing.
-    question: String,
+    /// The exercise whose question is asked.
+    asked: Option<&'a str>,
     /// The chapter that has just passed.
     passed_chapter: Option<&'a Chapter>,
     ending: Ending,
@@ -83,17 +83,17 @@ impl<'a> Outlook<'a> {
             [only] => course.chapter(&only.id),
             _ => focus.and_then(|it| Some(course.exercise(&it.id)?.0)).or(now.next().map(|next| next.chapter)),
         };
-        let question = closing_question(run, learner);
+        let asked = exercise_for_a_question(run, learner);
         let deep_check = exercise_for_a_deep_check(run, before);
-        Outlook { guide, deep_check, solved, question, passed_chapter, ending, step, counted_chapter }
+        Outlook { guide, deep_check, solved, asked, passed_chapter, ending, step, counted_chapter }
     }
 
     pub fn text(self, context: &Context, learner: &Learner<'a>) -> String {
-        let Outlook { guide, deep_check, solved, question, passed_chapter, ending, step, counted_chapter } = self;
+        let Outlook { guide, deep_check, solved, asked, passed_chapter, ending, step, counted_chapter } = self;
         let route = &learner.now;
         let mut text = deep_check.map(|id| deep::suggestion(id) + "\n").unwrap_or_default();
         text += &ungraded::text(context.paint, &learner.standing.ungraded);
-        text += &question;
+        text.extend(asked.map(|id| question::after_a_pass(context, id)));
         text.extend(solved.iter().map(|exercise| guide::after_exercise(context, &guide, exercise)));
         text.extend(
             passed_chapter.map(|it| guide::after_chapter(context, &guide, it, route.progress(), Pointer::Command)),
@@ -135,12 +135,11 @@ fn passed_chapter<'a>(run: &Run<'a>, learner: &Learner<'_>, open: Option<&Exerci
     checked.rfind(|chapter| learner.now.chapter_passes(chapter) && (is_news(chapter) || is_asked_for(chapter)))
 }
 
-/// The question of the last exercise that has one and passes for the first time; or nothing.
-pub(super) fn closing_question(run: &Run<'_>, learner: &Learner<'_>) -> String {
+/// The last exercise that has a question and passes for the first time.
+pub(super) fn exercise_for_a_question<'a>(run: &Run<'a>, learner: &Learner<'_>) -> Option<&'a str> {
     let is_news = |id: &&str| learner.now.progress().passed(id) && !learner.before.progress().passed(id);
     let passed = run.summary.exercises().map(|result| result.id.as_str()).filter(is_news);
-    let id = passed.filter(|id| course::question::exists(&run.context.root, id)).last();
-    id.map(|id| question::after_a_pass(run.context, id)).unwrap_or_default()
+    passed.filter(|id| course::question::exists(&run.context.root, id)).last()
 }
 
 /// The last exercise that passes for the first time; or the last one, if all pass.

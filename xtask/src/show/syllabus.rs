@@ -5,7 +5,7 @@ use report::{ExerciseResult, Summary};
 use super::guide::{self, Pointer, milestone, paragraph};
 use super::notes::{asides, causes};
 use super::plan::{Learner, Run, is_begun};
-use super::{deep, ending, next, ungraded};
+use super::{deep, ending, next, question, ungraded};
 use crate::Context;
 use crate::course::progress::{Progress, Sources};
 use crate::course::route::{Next, Reason, Route};
@@ -42,7 +42,8 @@ pub(super) fn next_lines<'a>(
         is_checked && (request.selection.explicit || !task.is_done(learner.before.progress()))
     };
     let ungraded = ungraded::text(context.paint, &learner.standing.ungraded);
-    let question = next::closing_question(run, learner);
+    let asked = next::exercise_for_a_question(run, learner);
+    let question = asked.map(|id| question::after_a_pass(context, id)).unwrap_or_default();
     let early_end = early_end(context, followed, progress, is_news);
     let gap = if focus.is_some_and(is_begun) { "" } else { "\n" };
     format!("{ungraded}{question}{early_end}{step}{gap}{}\n", how_far(followed, progress))

@@ -174,9 +174,20 @@ pub fn request(start: Option<&str>, steps: &[Step]) -> Request {
 
 /// The example that `ID/NAME` names, with the id of its exercise.
 pub(crate) fn example<'t>(root: &Path, target: &'t str) -> Result<(&'t str, Example), String> {
-    let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
+    let (id, name) = id_and_name(target)?;
     let example = LessonPlays::load(root, id)?.examples.into_iter().find(|example| example.name == name);
     Ok((id, example.ok_or_else(|| format!("{} has no example `{name}`", path(id)))?))
+}
+
+/// The puzzle that `ID/NAME` names, with the id of its exercise.
+pub(crate) fn puzzle<'t>(root: &Path, target: &'t str) -> Result<(&'t str, Puzzle), String> {
+    let (id, name) = id_and_name(target)?;
+    let puzzle = LessonPlays::load(root, id)?.puzzles.into_iter().find(|puzzle| puzzle.name == name);
+    Ok((id, puzzle.ok_or_else(|| format!("{} has no puzzle `{name}`", path(id)))?))
+}
+
+fn id_and_name(target: &str) -> Result<(&str, &str), String> {
+    target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))
 }
 
 impl LessonPlays {

@@ -9,6 +9,7 @@ use std::path::Path;
 use report::text::sentence;
 
 use super::medium::Medium;
+use super::question::numbered;
 use crate::course::lesson_plays::{self, LessonPlays, Puzzle};
 use crate::course::lessons::NodeCode;
 use crate::course::timeline::Timeline;
@@ -44,10 +45,8 @@ pub(super) fn example(Place { medium, root, .. }: Place<'_>, target: &str) -> Re
     let attributes = format!("data-nodes=\"{id}\" data-example=\"{name}\" id=\"example-{name}\"{bug}{timeline}");
     let framed =
         |class, text: &Option<String>| text.iter().map(|text| medium.framed(class, text) + "\n").collect::<String>();
-    let mut text = format!("**{}**\n\n{}", example.title, framed("question", &example.question));
-    for (number, step) in (1..).zip(&example.steps) {
-        let _ = writeln!(text, "{number}. {}", step.says.replace('\n', " "));
-    }
+    let steps = numbered(example.steps.iter().map(|step| &step.says));
+    let text = format!("**{}**\n\n{}{steps}", example.title, framed("question", &example.question));
     Ok(figure(&attributes, &text, &framed("reply", &example.answer)))
 }
 
@@ -91,10 +90,7 @@ pub(super) fn puzzles(place @ Place { medium, root, .. }: Place<'_>, id: &str) -
 
 /// One puzzle, in the tour or beside the rule that it breaks.
 pub(super) fn puzzle(place @ Place { medium, root, .. }: Place<'_>, target: &str) -> Result<String, String> {
-    let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
-    let puzzle = LessonPlays::load(root, id)?.puzzles.into_iter().find(|puzzle| puzzle.name == name);
-    let Puzzle { title, bug, goal, .. } =
-        puzzle.ok_or_else(|| format!("{} has no puzzle `{name}`", lesson_plays::path(id)))?;
+    let (id, Puzzle { name, title, bug, goal, .. }) = lesson_plays::puzzle(root, target)?;
     let task = format!("**Puzzle: {title}.** {} The bug: {bug}", goal.unwrap_or_default());
     Ok(match medium {
         // Released links lead to the anchor.

@@ -1,7 +1,8 @@
 //! New titles in the book's [`lists`] of exercises.
 //!
 //! A version may give many neighbouring entries new titles. To a merge by lines that is one large change, which
-//! conflicts with any exercise that an instructor has put among them. So the titles are taken over first.
+//! conflicts with any exercise that an instructor has put among them. So the titles are taken over first. An
+//! entry that the instructor has changed stays as it is.
 
 use std::collections::BTreeMap;
 
@@ -60,6 +61,7 @@ mod tests {
                 "1. [a](a.md): X\n2. [b](b.md): Y\n3. [c](c.md): C\n",
                 "1. [a](a.md): X\n2. [m](m.md): Mine\n3. [b](b.md): Y\n4. [c](c.md): My title\n",
             ],
+            ["- [A](a.md)\n", "- [My title](a.md)\n", "- [X](a.md)\n", "- [My title](a.md)\n"],
         ] {
             let [base, mine, new] = [base, mine, new].map(page);
             assert_eq!(cleanly("ch01.md", Texts { base: &base, mine: &mine, new: &new }), Some(page(merged)));

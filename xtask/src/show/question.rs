@@ -4,7 +4,7 @@ use report::text::join_words;
 
 use super::guide::Pointer;
 use super::layout::{note, prose};
-use super::typeset::question::numbered;
+use super::typeset::medium::numbered;
 use crate::course::question::Question;
 use crate::{Context, Paint};
 

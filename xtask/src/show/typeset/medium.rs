@@ -1,4 +1,4 @@
-//! The markup that differs between the book and the terminal.
+//! Markup that the directives share, most of which differs between the book and the terminal.
 
 /// What a page is expanded for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,4 +43,9 @@ impl Medium {
             Medium::Terminal => format!("{summary}\n\n{text}\n\n"),
         }
     }
+}
+
+/// A numbered list in Markdown.
+pub(in crate::show) fn numbered(items: impl Iterator<Item = impl AsRef<str>>) -> String {
+    (1..).zip(items).map(|(number, item)| format!("{number}. {}\n", item.as_ref().trim().replace('\n', " "))).collect()
 }

@@ -8,8 +8,7 @@ use std::path::Path;
 
 use report::text::sentence;
 
-use super::medium::Medium;
-use super::question::numbered;
+use super::medium::{Medium, numbered};
 use crate::course::lesson_plays::{self, LessonPlays, Puzzle};
 use crate::course::lessons::NodeCode;
 use crate::course::timeline::Timeline;

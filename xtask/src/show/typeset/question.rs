@@ -4,7 +4,7 @@
 
 use std::fs;
 
-use super::medium::Medium;
+use super::medium::{Medium, numbered};
 use super::nodes::Place;
 use crate::course::question::{self, Question};
 use crate::course::{self, Course, LESSONS};
@@ -41,9 +41,4 @@ fn page_with_example(place: Place<'_>, course: Option<&Course>, owner: &str, nam
     pages.into_iter().find(shows_it).ok_or_else(|| {
         format!("the question links to its run, so put `{directive}` on the page of `{owner}` or of a chapter")
     })
-}
-
-/// A numbered list in Markdown.
-pub(in crate::show) fn numbered(items: impl Iterator<Item = impl AsRef<str>>) -> String {
-    (1..).zip(items).map(|(number, item)| format!("{number}. {}\n", item.as_ref().trim().replace('\n', " "))).collect()
 }

@@ -44,8 +44,8 @@ impl Machine {
         xtask::system::files::write_text(&machine.home.join(".cargo/config.toml"), &settings)
             .expect("the home is ours");
         // Otherwise the server and Wine's services start again for every command, and hold its pipes.
-        for (program, args) in [("wineserver", &["--persistent=600"][..]), ("wine", &["cmd", "/c", "exit"])] {
-            let mut command = machine.command(program);
+        let server = machine.command("wineserver");
+        for (mut command, args) in [(server, &["--persistent=600"][..]), (machine.wine(), &["cmd", "/c", "exit"])] {
             command.args(args).stdout(Stdio::null()).stderr(Stdio::null()).status().expect("Wine is installed");
         }
         let library = machine.kept.join("prefix/drive_c/windows/system32/bcryptprimitives.dll");
@@ -69,9 +69,21 @@ impl Machine {
 
     /// A Windows program in a folder, not started yet.
     pub fn program(&self, program: &Path, folder: &Path, args: &[&str]) -> Command {
-        let mut wine = self.command("wine");
+        let mut wine = self.wine();
         wine.arg(program).args(args).current_dir(folder);
         wine
+    }
+
+    /// Wine, with address randomisation turned off if the system allows that. Debian's Wine has no preloader, so a
+    /// random heap may cover an address that Windows needs. The program then fails to start, with an "Internal error".
+    fn wine(&self) -> Command {
+        let with_fixed_addresses = |program| {
+            let mut command = self.command("setarch");
+            command.args(["--addr-no-randomize", program]);
+            command
+        };
+        let is_allowed = with_fixed_addresses("true").output().is_ok_and(|ran| ran.status.success());
+        if is_allowed { with_fixed_addresses("wine") } else { self.command("wine") }
     }
 
     /// A Linux program, with the environment of the machine.

@@ -55,7 +55,10 @@ macro_rules! chapter {
         #[macro_export]
         macro_rules! serve {
             $(($id, $d($d module:ident)::+) => {
-                $d $krate::$id::serve::<$($d($d module)::+::$type),+>
+                || {
+                    $($crate::show_memory_of!($d($d module)::+::$type);)+
+                    $d $krate::$id::serve::<$($d($d module)::+::$type),+>()
+                }
             };)*
         }
 
@@ -70,7 +73,17 @@ macro_rules! chapter {
                     };
                     main(::std::vec::Vec::from([$(
                         #[cfg(feature = $feature)]
-                        ($feature, (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _),
+                        // The branch that a constant does not take is not compiled.
+                        ($feature, const {
+                            if $crate::isolation::is_listed(option_env!("FAULTLINES_ISOLATED"), $feature) {
+                                (|| {
+                                    let serve = $d $krate::serve!($id, $d package::$id);
+                                    $crate::isolation::isolate($feature, $d $krate::$id::remote, serve)
+                                }) as fn() -> _
+                            } else {
+                                (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _
+                            }
+                        }),
                     )*]))
                 }
             };

@@ -41,7 +41,7 @@ use crate::panics::{self, WorkerGone};
 use crate::remote;
 use crate::short_run::ShortRun;
 use crate::tell::{self, CheckReport, Interim, Medium};
-use crate::{audit, built, figure, memory, play, simulation};
+use crate::{audit, built, figure, isolation, memory, play, simulation};
 
 /// The stack size of the thread that runs the checks. It is fixed so that an endless recursion ends at the same depth
 /// everywhere.
@@ -71,6 +71,9 @@ pub fn main(exercises: Vec<Named>) -> ExitCode {
 /// The `main` of a program that only `cargo xtask` starts. The test runner of [`main`] would be a quarter of what is
 /// linked after each save.
 pub fn supervised(exercises: Vec<Named>) -> ExitCode {
+    if let Some(status) = isolation::work_if_asked(&exercises) {
+        return status;
+    }
     let Ok(nonce) = std::env::var(NONCE_ENV) else {
         eprintln!("This program was built by `cargo xtask` for its own use. `cargo test` builds one that runs alone.");
         return ExitCode::from(2);
@@ -120,6 +123,7 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
     send_heartbeats(nonce.clone(), request.reports_verdict_first, narrated);
     let reporter = Reporter { nonce };
     let grade = move || {
+        sim::digest::set_hash_is_hand_written(request.has_hand_written_hash);
         // The watcher doesn't blame the code under test for anything that happens before this frame.
         reporter.send(&Frame::Hello { misbuilt: built::problem().map(str::to_owned) });
         for (name, make) in exercises.iter().filter(|(name, _)| request.wants(name)) {

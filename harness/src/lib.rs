@@ -25,6 +25,7 @@
 //! - [`costs`]: measures what a design costs in messages, syncs and time.
 //! - [`hex`]: bytes in a form that people can read.
 //! - [`remote`] and [`serve`]: the two ends of the connection when the learner's code runs in separate processes.
+//! - [`isolation`]: a grading program that is both of these ends, for code with a `static`.
 //! - [`remote_runtime`]: the remote runtime, which does that for async exercises.
 //! - [`real`]: what a cluster of real processes needs to know of an exercise.
 //! - [`memory`] and [`panics`]: what the process as a whole has to watch.
@@ -49,6 +50,7 @@ pub mod grade;
 pub mod hex;
 #[cfg(test)]
 mod idle_workload;
+pub mod isolation;
 pub mod memory;
 mod node_exercise;
 pub mod panics;

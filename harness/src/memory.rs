@@ -20,6 +20,11 @@ pub fn limit_mib(mib: u64) {
     });
 }
 
+/// The limit, in MiB.
+pub(crate) fn current_limit_mib() -> u64 {
+    LIMITED.limit() as u64 >> 20
+}
+
 /// Triples the limit while `draw` renders the report of a failure. A large run takes more memory to draw than to play,
 /// and that is not the learner's fault.
 pub(crate) fn with_room_to_draw<T>(draw: impl FnOnce() -> T) -> T {

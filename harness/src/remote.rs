@@ -7,10 +7,12 @@
 //! answers, the judge keeps waiting, and the watcher of this process sees that it hangs.
 //!
 //! Frames to a worker are a length and bytes. Frames from a worker are a length, a kind and bytes. Their length is
-//! checked against a limit before anything is read. Lengths are 32 bits, little endian.
+//! checked against a limit before anything is read. Lengths are 32 bits, little endian. Before its first frame, a
+//! worker gets the [`Hashing`] that the code would have had in the judge's process.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::panic::resume_unwind;
+use std::process::ExitStatus;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
@@ -18,6 +20,7 @@ use report::CheckStatus;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sim::codec;
+use sim::hashing::Hashing;
 use sim::remote::Spawner;
 
 use crate::panics::{self, Panic, WorkerGone};
@@ -27,6 +30,9 @@ pub use crate::compat::names::{hear, heard, start_from};
 
 /// How long an answer may be, in bytes.
 pub const MAX_ANSWER_BYTES: usize = 16 << 20;
+
+/// How much of the workers' prints is kept, in bytes.
+pub const MAX_PRINTED_BYTES: usize = 1 << 20;
 
 /// How much is read at once, on both ends: most orders and answers are shorter.
 pub(crate) const AT_ONCE_BYTES: usize = 2048;
@@ -101,6 +107,8 @@ pub struct PanickedElsewhere;
 pub struct Line {
     channel: BufReader<Box<dyn Channel>>,
     number: u32,
+    /// To be sent with the first order.
+    hashing: Option<Hashing>,
 }
 
 /// Spawns a worker.
@@ -123,6 +131,44 @@ pub fn refuse(why: &str) -> ! {
     .unwind()
 }
 
+/// Explains why a worker with this limit on memory has ended, and whether the learner's code is to blame.
+pub fn explain_exit(status: ExitStatus, memory_mib: u64) -> WorkerGone {
+    const ABRT: i32 = 6;
+    const SEGV: i32 = 11;
+    const XFSZ: i32 = 25;
+    const SYS: i32 = 31;
+    /// HUP, INT, KILL, TERM, and XCPU for a limit that the user has set. The code can't send a signal to any process,
+    /// not even to itself.
+    const FROM_OUTSIDE: [i32; 5] = [1, 2, 9, 15, 24];
+    #[cfg(unix)]
+    let signal = std::os::unix::process::ExitStatusExt::signal(&status);
+    // Windows has a negative exit status for a program that is aborted, or whose stack overflows.
+    #[cfg(not(unix))]
+    let signal = status.code().is_some_and(i32::is_negative).then_some(ABRT);
+    let how = match signal {
+        Some(signal) if FROM_OUTSIDE.contains(&signal) => {
+            return WorkerGone::Fault(format!(
+                "signal {signal} ended the process that the code ran in; somebody may have killed it by hand, or the \
+                 system ran out of memory"
+            ));
+        }
+        None => {
+            let code = status.code().unwrap_or_default();
+            format!("it ended itself with exit status {code}, as `std::process::exit` does")
+        }
+        Some(ABRT) => format!(
+            "it was aborted. Usual causes: an endless recursion, more than {memory_mib} MiB of memory, a panic while \
+             panicking, `std::process::abort`"
+        ),
+        Some(SEGV) => "it touched memory that is not its own (signal 11)".to_owned(),
+        Some(XFSZ) => "it wrote a file that is too long (signal 25)".to_owned(),
+        Some(SYS) => "it made a system call that is not allowed (signal 31)".to_owned(),
+        Some(signal) => format!("signal {signal} ended it"),
+    };
+    let message = format!("the process that your code ran in is gone: {how}");
+    WorkerGone::Ended { status: CheckStatus::Aborted, message }
+}
+
 fn too_long(bytes: usize, max_bytes: usize) -> ! {
     WorkerGone::Ended {
         status: CheckStatus::Aborted,
@@ -134,7 +180,8 @@ fn too_long(bytes: usize, max_bytes: usize) -> ! {
 impl Line {
     /// A worker that listens to this channel, with its number in its pool.
     pub fn new(channel: Box<dyn Channel>, number: u32) -> Self {
-        Line { channel: BufReader::with_capacity(AT_ONCE_BYTES, channel), number }
+        let channel = BufReader::with_capacity(AT_ONCE_BYTES, channel);
+        Line { channel, number, hashing: Some(Hashing::hand_over()) }
     }
 
     /// Sends an order and reads its answer.
@@ -154,6 +201,9 @@ impl Line {
 
     fn exchange(&mut self, order: &[u8]) -> io::Result<(u8, Vec<u8>)> {
         let mut frame = Vec::with_capacity(order.len() + 4);
+        if let Some(hashing) = self.hashing.take() {
+            frame.extend(hashing.to_bytes().as_flattened());
+        }
         frame.extend(u32::try_from(order.len()).map_err(io::Error::other)?.to_le_bytes());
         frame.extend(order);
         self.channel.get_mut().write_all(&frame)?;

@@ -5,6 +5,7 @@ use std::io::{self, BufReader, Read};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sim::codec;
+use sim::hashing::Hashing;
 use sim::remote::NodeServer;
 
 use crate::panics;
@@ -43,6 +44,12 @@ pub fn answer(answer: &impl Serialize) -> Vec<u8> {
 pub fn run(channel: &mut dyn Channel, service: &mut dyn Service) {
     panics::watch_all_threads();
     let mut channel = BufReader::with_capacity(AT_ONCE_BYTES, channel);
+    let mut greeting = [[0; 8]; 3];
+    if channel.read_exact(greeting.as_flattened_mut()).is_err() {
+        return;
+    }
+    let mut hashing = Hashing::from_bytes(greeting);
+    let _entered = hashing.enter();
     let mut head = [0; 4];
     while channel.read_exact(&mut head).is_ok() {
         let mut bytes = vec![0; u32::from_le_bytes(head) as usize];

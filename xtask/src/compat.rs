@@ -274,7 +274,7 @@ impl Output {
 #[doc(hidden)]
 impl Work<'_> {
     pub fn known_from_the_text(&self) -> Vec<String> {
-        self.source_notes()
+        Vec::new()
     }
 }
 

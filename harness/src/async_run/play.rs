@@ -8,6 +8,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::Duration;
 
 use explore::{Evidence, Outcome, Remark, Trial, Verdict, Violation};
+use sim::hashing::Hashing;
 use sim::{Lane, Seed, Trace};
 
 use super::pulse;
@@ -120,6 +121,8 @@ where
     let mut closed = None;
     let mut history = None;
     PANICKED_MS.set(None);
+    let mut hashing = Hashing::new(seed);
+    let _entered = hashing.enter();
     let (_, mut panics) = panics::watch(|| {
         let is_remote = remote::is_remote();
         let runtime = runtime(tokio_seed(seed), move || {

@@ -53,6 +53,8 @@ pub(super) struct Request {
     pub origin: String,
     /// How many lines of that failure's diagram were shown.
     pub diagram_lines: usize,
+    /// Whether the code under test implements `Hash` by hand.
+    pub has_hand_written_hash: bool,
     /// The plays that the learner has saved as regression tests.
     pub kept: KeptPlays,
 }
@@ -71,6 +73,7 @@ impl Request {
                 "--verdict-first" => request.reports_verdict_first = true,
                 "--narrate" => sim::narration::enable(),
                 "--trail" => sim::trail::enable(),
+                report::coverage::HAND_WRITTEN_HASH => request.has_hand_written_hash = true,
                 "--draw" => request.draws = true,
                 "--drawn" => request.options.drawn = true,
                 _ => request.set_flag(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),

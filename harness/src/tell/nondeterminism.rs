@@ -12,7 +12,7 @@ use sim::{EventId, NodeId, Trace};
 pub(crate) const TITLE: &str = "The nodes are deterministic";
 
 const HAPPENED: &str = "the same run was made twice and went differently, so no result could be trusted. Usual causes:
-  - the order of a `HashMap` or a `HashSet` (use a `BTreeMap` or a `BTreeSet`)
+  - the order of a `HashMap` or a `HashSet` in a crate that doesn't depend on `seeded_std`
   - `Instant` or `SystemTime` (use the clocks of the node's context)
   - `rand::rng()` or another unseeded source (use the random numbers of the node's context)
   - a thread, or a `static` that outlives a run";

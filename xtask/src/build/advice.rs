@@ -43,8 +43,6 @@ enum Mistake {
     TaskBorrows,
     FutureMovedInLoop,
     ValueMovedInLoop,
-    HashSet,
-    HashMap,
     StateWithoutHash,
     JoinOfNonStrings,
     ContextInItsOwnArguments,
@@ -204,14 +202,7 @@ fn about_calls(message: &Message<'_>) -> Option<Mistake> {
 
 fn about_hash(message: &Message<'_>) -> Option<Mistake> {
     let bound = message.title.strip_prefix("the trait bound `")?.strip_suffix("` is not satisfied")?;
-    let name = bound.strip_suffix(": Hash").or_else(|| bound.strip_suffix(": std::hash::Hash"))?;
-    match name.trim_start_matches("std::collections::").split('<').next()? {
-        "HashSet" => Some(Mistake::HashSet),
-        "HashMap" => Some(Mistake::HashMap),
-        _ => {
-            let of = message.quoted_after("required by a bound in")?;
-            let is_of_a_node = of.split("::").any(|name| name == "Process");
-            (is_of_a_node && message.says("with `#[derive(Hash)]`")).then_some(Mistake::StateWithoutHash)
-        }
-    }
+    let lacks_hash = bound.ends_with(": Hash") || bound.ends_with("::hash::Hash");
+    let is_of_a_node = message.quoted_after("required by a bound in")?.split("::").any(|name| name == "Process");
+    (lacks_hash && is_of_a_node && message.says("with `#[derive(Hash)]`")).then_some(Mistake::StateWithoutHash)
 }

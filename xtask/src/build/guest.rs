@@ -40,6 +40,8 @@ pub struct Guest {
     pub names: Vec<String>,
     /// Whether it is optimised. If any guest is, one of the two crates of guests holds those, and the other the rest.
     pub is_optimised: bool,
+    /// Whether a grading program runs each of its nodes in a process of its own.
+    pub is_isolated: bool,
 }
 
 /// The code of an exercise that keeps the log of another one.
@@ -232,24 +234,29 @@ impl Guest {
 
     fn line(&self, program: Program) -> String {
         let Guest { name, chapter, exercise, file, log, names, .. } = self;
-        let (log, made) = match log {
-            // Of the learner's code only the node is compiled, and nothing that would simulate it.
-            None if program == Program::Cluster => {
-                let node = format!("{chapter}::serve!({exercise}, crate::{name})");
-                (String::new(), format!("{chapter}::{exercise}::remote().with_node({node})"))
+        let module = format!("{chapter}::{exercise}");
+        let is_served = program == Program::Cluster || self.is_isolated;
+        // Of the learner's code only the node is compiled, and nothing that would simulate it.
+        let served = |node: String| match program {
+            Program::Cluster => format!("{module}::remote().with_node({node})"),
+            Program::Grader | Program::Tests => {
+                format!("harness::isolation::isolate({name:?}, {module}::remote, {node})")
             }
+        };
+        let (log, made) = match log {
+            None if is_served => (String::new(), served(format!("{chapter}::serve!({exercise}, crate::{name})"))),
             None => (String::new(), format!("{chapter}::exercise!({exercise}, crate::{name})")),
             Some(OwnLog { file, node, replica, kind: kind @ (LogKind::Layer | LogKind::Raft) }) => {
-                let module = format!("{chapter}::{exercise}");
                 let types = format!("crate::{name}_log::{node}, crate::{name}::{replica}");
                 let [serve, check] =
                     if *kind == LogKind::Raft { ["serve_on_raft", "on_raft"] } else { ["serve", "exercise"] };
-                let made = match program {
-                    Program::Cluster => format!("{module}::remote().with_node({module}::{serve}::<{types}>)"),
-                    Program::Grader | Program::Tests => format!(
+                let made = if is_served {
+                    served(format!("{module}::{serve}::<{types}>"))
+                } else {
+                    format!(
                         "{{ harness::show_memory_of!(crate::{name}_log::{node}); \
                          harness::show_memory_of!(crate::{name}::{replica}); {module}::{check}::<{types}>() }}"
-                    ),
+                    )
                 };
                 (file.display().to_string(), made)
             }

@@ -95,11 +95,12 @@ fn manifest(context: &Context, lessons: &[Lesson]) -> String {
     text += "rand = { version = \"*\", default-features = false }\nserde = \"*\"\n";
     let chapters: BTreeSet<&str> = lessons.iter().map(|lesson| lesson.chapter.as_str()).collect();
     let libraries = ["prints", "web"].into_iter().chain(chapters).map(|name| (name, library::folder(name)));
+    // A string of JSON is one of TOML, too.
+    let path = |folder: String| serde_json::Value::from(context.root.join(folder).to_string_lossy());
     for (name, folder) in libraries.chain([("harness", "harness".to_owned())]) {
-        // A string of JSON is one of TOML, too.
-        let path = serde_json::Value::from(context.root.join(folder).to_string_lossy());
-        let _ = writeln!(text, "{name} = {{ path = {path} }}");
+        let _ = writeln!(text, "{name} = {{ path = {} }}", path(folder));
     }
+    let _ = writeln!(text, "std = {{ package = \"seeded_std\", path = {} }}", path(library::folder("seeded_std")));
     for Lesson { id, .. } in lessons {
         let _ = write!(text, "\n[[bin]]\nname = \"{id}\"\npath = \"src/{id}/main.rs\"\n");
     }

@@ -4,21 +4,19 @@
 //! pass today and fail tomorrow. A scan of the text finds the usual ones and says what to use. It changes no verdict:
 //! the checks notice a nondeterministic run anyway, and this note then names the likely cause.
 //!
-//! `hash_tables` and `statics` find what may make one run differ from the next without any such call. `hashers` finds
-//! what is a mistake in one exercise only, and `hash_impls` what may blind a search. `lexer` makes the tokens that all
-//! of them read, and `trees` groups those for `statics`.
+//! `statics` and `hash_impls` find what changes how the code has to be run. `lexer` makes the tokens that all of them
+//! read, and `trees` groups those for `statics`.
 
 use std::collections::BTreeSet;
 
 mod hash_impls;
-mod hash_tables;
-mod hashers;
 mod lexer;
 mod statics;
 mod trees;
 
-use hash_tables::Mentions;
+pub use hash_impls::has_hand_written_hash;
 pub(crate) use lexer::{Token, code, is_word, tokens};
+pub(crate) use statics::has_changing_static;
 
 /// How many lines a note names.
 const NAMED_LINES: usize = 4;
@@ -120,35 +118,14 @@ pub fn notes(source: &str) -> Vec<String> {
     let note = |Found { path, hazard, lines }| {
         format!("{}: `{}` {} {}", line_list(&lines), path.join("::"), hazard.what(), hazard.instead(style))
     };
-    let of_statics = |lines: BTreeSet<usize>| {
-        format!(
-            "{}: a `static` that changes keeps its value from one run to the next, so your code may depend on the \
-             order of the runs. Keep the value in a field of your own type, or pass it as an argument.",
-            line_list(&lines)
-        )
-    };
-    let statics = Some(statics::lines(&code)).filter(|lines| !lines.is_empty());
-    let calls = find(&code).into_iter().map(note);
-    let tables = hash_tables::mentions(&code).into_iter().map(|mentions| mentions.note());
-    calls.chain(tables).chain(statics.map(of_statics)).chain(hash_impls::note(&code)).collect()
+    find(&code).into_iter().map(note).collect()
 }
 
 /// The places in `source` that can make two runs of one schedule differ, such as ``line 3 (`rand::rng`)``.
 pub(crate) fn causes_of_nondeterminism(source: &str) -> Vec<String> {
     let code = without_tests(&tokens(source));
     let calls = find(&code).into_iter().filter(|found| !matches!(found.hazard, Hazard::Waits | Hazard::Exit));
-    let calls = calls.map(|found| (found.lines, format!("`{}`", found.path.join("::"))));
-    let tables = hash_tables::mentions(&code).into_iter().map(|Mentions { hashed, sorted, lines }| {
-        (lines, format!("a `{hashed}`; if you iterate over it, use a `{sorted}`"))
-    });
-    let statics = (statics::lines(&code), "a `static` that changes".to_owned());
-    let causes = calls.chain(tables).chain([statics]).filter(|(lines, _)| !lines.is_empty());
-    causes.map(|(lines, what)| format!("{} ({what})", line_list(&lines))).collect()
-}
-
-/// The [`notes`] on the source of this exercise, and those that only this exercise needs.
-pub fn notes_in(exercise: &str, source: &str) -> Vec<String> {
-    [notes(source), hashers::notes(exercise, &without_tests(&tokens(source)))].concat()
+    calls.map(|found| format!("{} (`{}`)", line_list(&found.lines), found.path.join("::"))).collect()
 }
 
 /// Whether `source` calls something that waits in real time. Its checks may then take minutes.
@@ -419,9 +396,8 @@ mod tests {
     fn every_note_fits_in_three_lines() {
         for header in ["async fn f()", "fn f(c: Context)", "fn f()"] {
             let calls: String = RULES.iter().map(|(path, _)| format!("{}();\n", path.join("::")).repeat(99)).collect();
-            let others = "HashMap::new().iter(); HashSet::new().iter(); static mut A: u8 = 0;\n".repeat(9);
-            let notes = notes(&format!("{header} {{ {calls} {others} }}"));
-            assert_eq!(notes.len(), RULES.len() + 3);
+            let notes = notes(&format!("{header} {{ {calls} }}"));
+            assert_eq!(notes.len(), RULES.len());
             for note in notes {
                 assert!(
                     crate::system::wrap::paragraphs(&format!("note: {note}"), "  ", 80).lines().count() <= 3,
@@ -456,13 +432,13 @@ mod tests {
     #[test]
     fn code_that_nests_without_end_is_read_to_its_end() {
         for piece in ["(", "{ if ", "Vec<", "type A = (A, A);", "static ", "struct ", "impl ", "a::", ". "] {
-            let notes = notes(&format!("static mut A: u8 = 0; fn f() {{ a {}", piece.repeat(2000)));
-            assert!(notes.len() == 1 && notes[0].starts_with("line 1: a `static`"), "{piece}");
+            let source = format!("static A: Mutex<u8> = x; fn f() {{ rand::rng(); a {}", piece.repeat(2000));
+            assert!(notes(&source).len() == 1 && has_changing_static(&source), "{piece}");
         }
     }
 
     #[test]
-    fn none_of_our_solutions_gets_a_note() {
+    fn nothing_is_found_in_any_of_our_solutions() {
         let entries = |folder| std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
         let chapters = entries(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../solutions"));
         let files: Vec<_> =
@@ -471,6 +447,7 @@ mod tests {
         for file in files {
             let source = std::fs::read_to_string(&file).expect("a solution is text");
             assert_eq!(notes(&source), [""; 0], "{}", file.display());
+            assert!(!has_changing_static(&source) && !has_hand_written_hash(&source), "{}", file.display());
         }
     }
 

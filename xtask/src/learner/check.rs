@@ -60,8 +60,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let before = Sources::now(&context.root, &context.course);
     let work = Work::read(context, &request);
     if !args.json {
-        // The result has these notes too, but compiling and running come before it.
-        let notes = [work.source_notes(), habits::edited_solutions(context, &request)].concat();
+        let notes = habits::edited_solutions(context, &request);
         notes.iter().for_each(|note| meter.note(&show::note(context.paint, note)));
     }
     let Graded { summary, unjudged, ungraded, .. } =

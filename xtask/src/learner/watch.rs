@@ -304,9 +304,7 @@ impl Watch<'_> {
         let sender = self.sender.clone();
         let targets = self.targets(scope);
         let earlier = self.progress.clone();
-        let known = request(&context, &targets).map(|it| {
-            [grade::Work::read(&context, &it).source_notes(), habits::edited_solutions(&context, &it)].concat()
-        });
+        let known = request(&context, &targets).map(|it| habits::edited_solutions(&context, &it));
         self.known = known.iter().flatten().map(|note| show::note(context.paint, note)).collect();
         self.meter = Arc::new(Meter::silent());
         let meter = Arc::clone(&self.meter);

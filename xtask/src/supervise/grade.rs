@@ -14,7 +14,7 @@ use crate::build::programs::Programs;
 use crate::course::progress::Progress;
 use crate::course::source::Source;
 use crate::course::ungraded::Ungraded;
-use crate::course::{scan, stories, target};
+use crate::course::{stories, target};
 use crate::supervise::Outcome;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
@@ -60,15 +60,6 @@ impl<'c> Work<'c> {
         // A token is checked by the program that plays it.
         let skip_stubs = request.replay.is_none();
         Work { request, chapters: read::read(context, request, skip_stubs) }
-    }
-
-    /// The notes that come from their text alone, before anything is compiled.
-    pub fn source_notes(&self) -> Vec<String> {
-        let notes = |entry: &Entry<'_>| {
-            let id = &entry.wanted.exercise.id;
-            scan::notes_in(id, entry.text()).into_iter().map(|note| format!("{id}, {note}")).collect::<Vec<_>>()
-        };
-        self.chapters.iter().flat_map(|(_, entries)| entries).flat_map(notes).collect()
     }
 
     /// Compiles them, and runs their checks.

@@ -19,6 +19,7 @@ mod huge_run;
 #[cfg(unix)]
 mod no_verdict;
 mod nodes;
+mod ordinary_rust;
 mod plain_cargo;
 mod project;
 mod prove;

@@ -44,7 +44,7 @@ pub const MAX_KEY_BYTES: usize = 4_500;
 /// - `replicas(key, 1)` must return one member of the fleet: the key's *owner*. If there are no members, the list must
 ///   be empty.
 /// - Two instances with the same members and weights must give a key the same owner, whatever the order of the joins,
-///   and in any process on any machine.
+///   and in any process on any machine, whichever Rust release has built it.
 ///
 /// In this stage, each member joins once, with weight 1.
 ///
@@ -108,8 +108,8 @@ pub const MAX_KEY_BYTES: usize = 4_500;
 /// 2. **Keys.** A key has at most [`MAX_KEY_BYTES`] bytes. At most [`MAX_KEYS`] keys are assigned in one call, or
 ///    counted for a fair share. Keys that were not picked for their hash values include, for example, names that differ
 ///    in a number, wherever the number is and however long the names are.
-/// 3. **Equal hashes.** With so few keys, you may assume that different inputs never get the same value from a good
-///    hash function, if you keep about 32 of its bits or more.
+/// 3. **Equal hashes.** You may assume that different inputs never get the same value from a good hash function of 64
+///    bits. With fewer bits they can, and every promise must still hold.
 /// 4. **Your choice.** It is up to you which member gets which key. With a different fleet, the order of a key's
 ///    replicas may differ, as far as stage 4 allows. The same keys in a different order may be assigned differently.
 pub trait Placement: Send + Sync + 'static {

@@ -24,7 +24,7 @@ use rules::{agreement, bounded, lists, moves, shares};
 use scenarios::building_blocks::Naming::{Any, Plain};
 use scenarios::building_blocks::Shape::{Full, Heavy, Middle, Small};
 use scenarios::{changes, fleets, histories, listed};
-use world::{Make, Names, figure, remote};
+use world::{Make, Names, figure, on_own_machine, remote};
 
 #[doc(hidden)]
 pub use crate::compat::consistent_hashing::{LEAST_PERCENT, MOST_PERCENT};
@@ -35,12 +35,12 @@ pub use contract::{
 
 /// The exercise, with `P` as the placement.
 pub fn exercise<P: Placement>() -> Exercise {
-    made_by(|| Box::new(P::new()))
+    made_by(|| on_own_machine(|| Box::new(P::new())))
 }
 
 /// The exercise with every placement in a process of its own, for the grader.
 pub fn remote() -> Exercise {
-    made_by(|| Box::new(remote::Remote::new()))
+    made_by(|| on_own_machine(|| Box::new(remote::Remote::new())))
 }
 
 /// The service that runs in each process of the remote exercise.

@@ -7,6 +7,7 @@ use std::fmt;
 
 use proptest::strategy::{BoxedStrategy, Just, Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use sim::hashing::Hashing;
 use sim::{Seed, Trace};
 
 use crate::data;
@@ -53,7 +54,9 @@ pub struct PropertyRun<'a, P> {
 }
 
 impl<P: Property> PropertyRun<'_, P> {
-    fn trial(&self, value: &Value<P>) -> Trial {
+    fn trial(&self, run_seed: Seed, value: &Value<P>) -> Trial {
+        let mut hashing = Hashing::new(run_seed);
+        let _entered = hashing.enter();
         (self.watch)(&mut || {
             let mut evidence = Evidence::default();
             let outcome = self.property.judge(value, &mut evidence).map_or_else(Outcome::Broken, |()| Outcome::Kept);
@@ -76,14 +79,14 @@ impl<P: Property> PropertyRun<'_, P> {
         let trial = {
             let describe = || (key.run_id(None, data::digest(&first)), Some(self.property.describe(&first)));
             let _run = narration::begin(check, describe);
-            self.trial(&first)
+            self.trial(run_seed, &first)
         };
         evidence.add(&trial.evidence);
         if let Outcome::NotImplemented(message) = trial.outcome {
             return Some(Finding::NotImplemented(message));
         }
         let failed = trial.outcome != Outcome::Kept;
-        if (failed || is_repeated) && self.trial(&first).outcome != trial.outcome {
+        if (failed || is_repeated) && self.trial(run_seed, &first).outcome != trial.outcome {
             let drawn = Simplified { value: value(&strategy, run_seed), kept: Vec::new() };
             return Some(Finding::NotDeterministic(self.failure(key, &first, &drawn)));
         }
@@ -91,13 +94,13 @@ impl<P: Property> PropertyRun<'_, P> {
             return None;
         }
         let simplified = simplest(&strategy, run_seed, |value| {
-            let fails = self.trial(value).outcome.same_kind(&trial.outcome);
+            let fails = self.trial(run_seed, value).outcome.same_kind(&trial.outcome);
             on_progress(RunProgress::Aside);
             fails
         });
         on_progress(RunProgress::Story);
         let failure = self.failure(key, &first, &simplified);
-        Some(match self.report(&simplified.value, failure.clone()) {
+        Some(match self.report(run_seed, &simplified.value, failure.clone()) {
             // Code that fails twice and then passes is not correct: it keeps state between runs.
             Finding::Holds => Finding::NotDeterministic(failure),
             finding => finding,
@@ -105,8 +108,8 @@ impl<P: Property> PropertyRun<'_, P> {
     }
 
     /// The finding for one value. It uses `failure` if the value fails.
-    fn report(&self, value: &Value<P>, failure: Failure) -> Finding {
-        match self.trial(value).outcome {
+    fn report(&self, run_seed: Seed, value: &Value<P>, failure: Failure) -> Finding {
+        match self.trial(run_seed, value).outcome {
             Outcome::Kept => Finding::Holds,
             Outcome::Broken(violation) => Finding::Broken(violation, failure),
             Outcome::Panicked(message) => Finding::Panicked(message, failure),
@@ -188,7 +191,7 @@ pub fn replay<P: Property>(
     on_progress(RunProgress::Story);
     let describe = || (token.schedule.clone(), Some(run.property.describe(&simplified.value)));
     let _run = narration::begin(&token.check, describe);
-    Ok(run.report(&simplified.value, run.failure(&key, &drawn, &simplified)))
+    Ok(run.report(key.run_seed, &simplified.value, run.failure(&key, &drawn, &simplified)))
 }
 
 /// The digest of the value with this number.

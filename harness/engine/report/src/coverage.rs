@@ -39,7 +39,12 @@ pub enum Gap {
     Unreplayed,
     /// A deep search has stopped at its limit on the total amount of work.
     Work,
+    /// The code implements `Hash` by hand, so states that differ may have been merged.
+    HandWrittenHash,
 }
+
+/// The flag that tells a grading program of a [hand-written `Hash`](Gap::HandWrittenHash).
+pub const HAND_WRITTEN_HASH: &str = "--hand-written-hash";
 
 impl Gap {
     /// The gap's name, as in the JSON.
@@ -59,6 +64,7 @@ impl Gap {
             Gap::FalseAlarms => "false_alarms",
             Gap::Unreplayed => "unreplayed",
             Gap::Work => "work",
+            Gap::HandWrittenHash => "hand_written_hash",
         }
     }
 }

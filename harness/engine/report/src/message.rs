@@ -10,10 +10,10 @@ use crate::{CheckResult, CheckStatus, OLD_TOKEN};
 const TOKEN_REFUSED: &str = "token: ";
 const NOT_DETERMINISTIC: &str =
     "Your code behaved differently when the same schedule was run a second time, so no verdict could be trusted.";
-const USUAL_CAUSES: &str = "Usual causes: the order in which a HashMap or HashSet is iterated (use a BTreeMap), \
-    std::time::Instant or SystemTime (use tokio::time::Instant, or in a process the clocks of its context), \
-    rand::rng() or another unseeded source (use the generator that was handed to you), threads and spawn_blocking, a \
-    static that outlives one run.";
+const USUAL_CAUSES: &str = "Usual causes:";
+const CAUSES: &str = "std::time::Instant or SystemTime (use tokio::time::Instant, or in a process the clocks of its \
+    context), rand::rng() or another unseeded source (use the generator that was handed to you), threads and \
+    spawn_blocking, the hash tables of another crate, a static that changes (only `cargo xtask` gives each node its own).";
 const SUSPECTS: &str = "Look first at ";
 const PANIC_PLACE: &str = "` at ";
 
@@ -46,9 +46,9 @@ impl fmt::Display for Undecided<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Undecided::TokenRefused(reason) => write!(out, "{TOKEN_REFUSED}{reason}"),
-            Undecided::NotDeterministic(None) => write!(out, "{NOT_DETERMINISTIC} {USUAL_CAUSES}"),
+            Undecided::NotDeterministic(None) => write!(out, "{NOT_DETERMINISTIC} {USUAL_CAUSES} {CAUSES}"),
             Undecided::NotDeterministic(Some(lines)) => {
-                write!(out, "{NOT_DETERMINISTIC} {SUSPECTS}{lines}. {USUAL_CAUSES}")
+                write!(out, "{NOT_DETERMINISTIC} {SUSPECTS}{lines}. {USUAL_CAUSES} {CAUSES}")
             }
         }
     }

@@ -84,6 +84,7 @@ impl Coverage {
                 format!("stopped at its limit of {} handler calls", thousands(self.settings.max_handler_calls as u64))
             }
             Gap::Work => "stopped at the limit of a deep search".to_owned(),
+            Gap::HandWrittenHash => "may have merged states that a hand-written `Hash` does not tell apart".to_owned(),
             Gap::Rounds => format!("left out exchanges of more than {MAX_ROUNDS} rounds"),
             Gap::Deliveries => format!("left out exchanges of more than {MAX_DELIVERIES} messages"),
             Gap::BusyTimers => format!("left out timers that follow more than {MAX_EFFECTS_BEFORE_TIMER} effects"),

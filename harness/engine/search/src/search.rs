@@ -174,6 +174,7 @@ impl<'a> Search<'a> {
         let suspects = self.replays.counts();
         let mut gaps = &self.cache.states.gaps | &suspects.gaps();
         gaps.extend(self.exhausted_budget().filter(|_| finished != Finished::All));
+        gaps.extend(sim::digest::is_hash_hand_written().then_some(Gap::HandWrittenHash));
         gaps.extend((self.has_expired_message && self.frontier.has_merged_ages).then_some(Gap::LateMessageAge));
         let Search { nodes, bounds, .. } = *self;
         Coverage {

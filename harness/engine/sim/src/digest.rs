@@ -1,5 +1,6 @@
 //! Hashes of values, and tables for millions of lookups.
 
+use std::cell::Cell;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 
@@ -82,6 +83,21 @@ pub fn digest(value: &impl Hash) -> u64 {
 /// A hash of a state; 0 is reserved for no state.
 pub(crate) fn fingerprint(state: &impl Hash) -> u64 {
     digest(state).max(1)
+}
+
+thread_local! {
+    static IS_HASH_HAND_WRITTEN: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Says whether the code that this thread runs implements `Hash` by hand, and may leave out a field. A search then
+/// compares the `Debug` texts of states too.
+pub fn set_hash_is_hand_written(is_hand_written: bool) {
+    IS_HASH_HAND_WRITTEN.set(is_hand_written);
+}
+
+/// See [`set_hash_is_hand_written`].
+pub fn is_hash_hand_written() -> bool {
+    IS_HASH_HAND_WRITTEN.get()
 }
 
 #[cfg(test)]

@@ -242,5 +242,7 @@ pub trait Host<X: Protocol>: RawHost {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Fingerprints {
     pub state: u64,
+    /// Of its `Debug` text, if its [`Hash` is hand-written](crate::digest::set_hash_is_hand_written).
+    pub text: Option<u64>,
     pub timers: Vec<(TimerId, u64)>,
 }

@@ -8,7 +8,7 @@
 //!
 //! The world itself, from the bottom up:
 //!
-//! - [`choice`]: the only source of randomness.
+//! - [`choice`]: the only source of randomness; [`hashing`]: how it reaches the hash tables of the code under test.
 //! - [`digest`]: hashes that tell values apart; `describe`: the learner's values as text.
 //! - [`trace`]: what happened, event by event, for diagrams and for telling two runs apart.
 //! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints; [`upkeep`]: which events only keep a given
@@ -44,6 +44,7 @@ pub mod fault;
 mod fault_effects;
 pub mod fault_log;
 mod figure;
+pub mod hashing;
 pub mod heartbeat;
 pub mod host;
 pub mod inspect;

@@ -6,11 +6,12 @@ use rand::SeedableRng;
 use report::picture::Part;
 
 use crate::calls::Reason;
-use crate::choice::Random;
+use crate::choice::{Random, Seed};
 use crate::codec::Codec;
 use crate::describe::{self, truncate_label};
-use crate::digest::fingerprint;
+use crate::digest::{fingerprint, is_hash_hand_written};
 use crate::disk::Image;
+use crate::hashing::Hashing;
 use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
 use crate::inspect;
 use crate::narration;
@@ -33,12 +34,18 @@ struct Memory<P: Process> {
     process: Option<P>,
     timers: Timers<P::Timer>,
     random: Random,
+    hashing: Hashing,
     image: Image,
 }
 
 impl<P: Process> Memory<P> {
+    fn before_boot(seed: u64, image: Image) -> Self {
+        let random = Random::seed_from_u64(seed);
+        Memory { process: None, timers: Timers::new(), random, hashing: Hashing::new(Seed::new(seed)), image }
+    }
+
     fn empty() -> Self {
-        Memory { process: None, timers: Timers::new(), random: Random::seed_from_u64(0), image: Image::default() }
+        Memory::before_boot(0, Image::default())
     }
 }
 
@@ -122,7 +129,18 @@ where
     pub(crate) fn fingerprints(&self, node: NodeId) -> Fingerprints {
         let timers = &self.nodes[node.index()].memory.timers.running;
         let timers = timers.iter().map(|(id, timer)| (*id, fingerprint(timer))).collect();
-        Fingerprints { state: self.fingerprint(node), timers }
+        Fingerprints { state: self.fingerprint(node), text: self.text_fingerprint(node), timers }
+    }
+
+    /// A hash of the `Debug` text of a node's state, if its own hash may leave something out.
+    fn text_fingerprint(&self, node: NodeId) -> Option<u64> {
+        if !is_hash_hand_written() || self.nodes[node.index()].memory.process.is_none() {
+            return None;
+        }
+        match self.describe_memory(node) {
+            inspect::Memory::Whole(text) | inspect::Memory::Cut(text) => Some(fingerprint(&text)),
+            _ => None,
+        }
     }
 
     fn step(
@@ -136,7 +154,7 @@ where
         let earlier_effects = effects.len();
         let nodes = self.nodes.len();
         let Node { config, memory, .. } = &mut self.nodes[node.index()];
-        let Memory { process, timers, random, image } = memory;
+        let Memory { process, timers, random, hashing, image } = memory;
         let mut context = Context {
             node,
             nodes,
@@ -155,7 +173,9 @@ where
             trail::set_on(inspect::is_recording_states());
         }
         running::begin(node, kind);
+        let entered = hashing.enter();
         handler(process, &mut context);
+        drop(entered);
         running::end();
         if is_recorded {
             trail::set_on(false);
@@ -170,9 +190,7 @@ where
     P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
 {
     fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
-        let random = Random::seed_from_u64(seed);
-        let memory = Memory { process: None, timers: Timers::new(), random, image: disk.clone() };
-        self.nodes[node.index()].memory = memory;
+        self.nodes[node.index()].memory = Memory::before_boot(seed, disk.clone());
         let config = &self.nodes[node.index()].config;
         let reason = inspect::is_recording_calls().then(|| Reason::Boot { seed, config: config.to_bytes() });
         self.step(node, moment, (HandlerKind::Boot, reason), effects, |process, context| {
@@ -312,7 +330,7 @@ where
         let Memory { process, timers: known, .. } = &self.nodes[node.index()].memory;
         let value = |wanted: &TimerId| known.running.iter().find(|(id, _)| id == wanted).map(|(_, value)| value);
         let timers: Vec<Option<&P::Timer>> = timers.iter().map(value).collect();
-        fingerprint(&(process, timers))
+        fingerprint(&(process, timers, self.text_fingerprint(node)))
     }
 
     fn put_aside(&mut self, node: NodeId) {
@@ -340,7 +358,11 @@ where
     }
 
     fn view(&self, node: NodeId) -> Option<X::View> {
-        self.nodes[node.index()].memory.process.as_ref().map(self.view)
+        let memory = &self.nodes[node.index()].memory;
+        // A copy, because looking at a node must not change it.
+        let mut hashing = memory.hashing;
+        let _entered = hashing.enter();
+        memory.process.as_ref().map(self.view)
     }
 
     fn forge(&mut self, message: X::Wire) -> Handle {

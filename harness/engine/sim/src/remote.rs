@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, Blob, Codec};
 use crate::describe::truncate_label;
-use crate::digest::fingerprint;
+use crate::digest::{fingerprint, is_hash_hand_written};
 use crate::disk::{Image, Write};
 use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
 use crate::node_id::NodeId;
@@ -51,6 +51,7 @@ struct CommandBatch {
     commands: Vec<Command>,
     wants_view: bool,
     fingerprints: bool,
+    is_hash_hand_written: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -118,7 +119,12 @@ impl Node {
         spawner: Spawner,
     ) -> Vec<RemoteEffect> {
         let connection = self.connection.as_mut().expect("the world turns only to nodes that are up");
-        let mut commands = CommandBatch { commands: std::mem::take(&mut self.deferred), wants_view, fingerprints };
+        let mut commands = CommandBatch {
+            commands: std::mem::take(&mut self.deferred),
+            wants_view,
+            fingerprints,
+            is_hash_hand_written: is_hash_hand_written(),
+        };
         commands.commands.extend(command);
         let answer = connection.call(&codec::save(&commands));
         // Reuse the allocation.
@@ -311,9 +317,9 @@ impl<X: Protocol> RawHost for Remote<X> {
     fn memory_fingerprint(&self, node: NodeId, timers: &[TimerId]) -> u64 {
         let mut node = self.nodes[node.index()].borrow_mut();
         node.was_compared = true;
-        let Fingerprints { state, timers: known } = node.current_fingerprints(self.spawner);
+        let Fingerprints { state, text, timers: known } = node.current_fingerprints(self.spawner);
         let value = |wanted: &TimerId| known.iter().find(|(id, _)| id == wanted).map(|(_, value)| *value);
-        fingerprint(&(*state, timers.iter().map(value).collect::<Vec<_>>()))
+        fingerprint(&(*state, *text, timers.iter().map(value).collect::<Vec<_>>()))
     }
 
     fn put_aside(&mut self, node: NodeId) {

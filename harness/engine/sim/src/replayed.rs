@@ -12,6 +12,7 @@ use std::rc::Rc;
 use crate::choice::{Fnv, Random};
 use crate::digest::fingerprint;
 use crate::disk::Image;
+use crate::hashing::Hashing;
 use crate::host::ClockReading;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
@@ -49,8 +50,8 @@ use crate::slab::{Slab, Timers};
 /// ```
 ///
 /// The closures are plain functions: they can reach only the state, the input and the context. What they do must follow
-/// from these. Use only the context's clocks and randomness, don't depend on the order of a hash map, and use no
-/// `static` that changes. Then a copy behaves like the original. Everything that a handler does with its context
+/// from these. Use only the context's clocks and randomness, don't depend on the order of another crate's hash
+/// tables, and use no `static` that changes. Then a copy behaves like the original. Everything that a handler does with its context
 /// belongs inside the step.
 ///
 /// This costs a copy of every input, kept until the crash. Copying the process runs all its steps again.
@@ -71,6 +72,7 @@ struct Start<S, P: Process> {
     config: P::Config,
     moment: ClockReading,
     random: Random,
+    hashing: Hashing,
     image: Image,
 }
 
@@ -84,6 +86,7 @@ impl<S: 'static, P: Process> Replayed<S, P> {
             config: context.config.clone(),
             moment: context.moment,
             random: context.random.clone(),
+            hashing: Hashing::current(),
             image: context.image.clone(),
         };
         let mut inputs = Inputs(Fnv::new());
@@ -120,7 +123,9 @@ impl<S, P: Process> Deref for Replayed<S, P> {
 
 impl<S, P: Process> Clone for Replayed<S, P> {
     fn clone(&self) -> Self {
-        let Start { boot, node, nodes, config, moment, random, image } = &*self.start;
+        let Start { boot, node, nodes, config, moment, random, hashing, image } = &*self.start;
+        let mut hashing = *hashing;
+        let _entered = hashing.enter();
         let mut random = random.clone();
         let mut image = image.clone();
         let mut timers = Timers::new();

@@ -35,6 +35,7 @@ use crate::choice::{Random, Seed};
 use crate::clock::WALL_START_US;
 use crate::disk::{self, Keep};
 pub use crate::either::Either;
+use crate::hashing::Hashing;
 use crate::host::{ClockReading, Effect, TimerId};
 use crate::node_id::NodeId;
 pub use crate::pair::Pair;
@@ -91,6 +92,7 @@ struct Node<P: Process> {
     config: P::Config,
     disk: disk::Disk,
     random: Random,
+    hashing: Hashing,
     timers: Timers<P::Timer>,
     /// When each running timer fires, in the order in which they were set.
     deadlines_ms: Vec<(TimerId, u64)>,
@@ -109,6 +111,7 @@ impl<P: Process> Cluster<P> {
             config,
             disk: disk::Disk::default(),
             random: Seed::new(0).stream("boot"),
+            hashing: Hashing::default(),
             timers: Timers::new(),
             deadlines_ms: Vec::new(),
             booted_ms: 0,
@@ -228,7 +231,9 @@ impl<P: Process> Cluster<P> {
         node.deadlines_ms = Vec::new();
         node.booted_ms = self.now_ms;
         node.boots += 1;
-        node.random = Seed::new(node.boots).part("node", id.index() as u64).stream("boot");
+        let seed = Seed::new(node.boots).part("node", id.index() as u64);
+        node.random = seed.stream("boot");
+        node.hashing = Hashing::new(seed);
         self.step(id, |state, context| *state = Some(P::boot(context)))
     }
 
@@ -316,7 +321,9 @@ impl<P: Process> Cluster<P> {
             timers: &mut node.timers,
             effects: &mut effects,
         };
+        let entered = node.hashing.enter();
         handler(&mut node.state, &mut context);
+        drop(entered);
         let mut step = Step { node: id, sent: Vec::new(), outputs, written: Vec::new(), synced_first: true };
         for effect in effects {
             if matches!(effect, Effect::Send { .. } | Effect::Output { .. }) {

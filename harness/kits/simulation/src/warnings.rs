@@ -143,7 +143,7 @@ impl Warnings {
         sentences.extend(self.missed_change.borrow().iter().filter(|_| has_search).map(|(before, after)| {
             format!(
                 "The node's `Hash` misses a change of {}. So the search takes different states for one, and has left \
-                 out runs. The random runs are not affected. Derive `Hash`, and use a `BTreeMap` in place of a `HashMap`.",
+                 out runs. The random runs are not affected. Derive `Hash`.",
                 changed_fields(before, after)
             )
         }));

@@ -8,20 +8,17 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
+use std::os::unix::process::ExitStatusExt;
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
 use harness::panics::WorkerGone;
-use harness::remote::{Line, WorkerPool};
+use harness::remote::{Line, MAX_PRINTED_BYTES, WorkerPool, explain_exit};
 use jail::{Cell, Conduct, Jailer, Limits, Run};
-use report::CheckStatus;
 use rustix::process::{Pid, Signal, kill_process};
 use worker::{Order, Pipes, Status};
-
-/// How much of the workers' output is kept, in bytes.
-const MAX_OUTPUT_BYTES: usize = 1 << 20;
 
 /// The resource limits of a worker's process, apart from its heap. The process that watches the judge bounds the time,
 /// for all processes together.
@@ -183,7 +180,8 @@ impl WorkerPool for Workers {
         let worker = self.worker.as_ref().expect("it has forked the process that has hung up");
         match worker.exit_status(number) {
             Ok(Status::Signaled(SYS)) if !self.threads => WorkerGone::Fault(STARTS_THREADS.to_owned()),
-            Ok(status) => explain_exit(status, self.memory_mib),
+            Ok(Status::Exited(code)) => explain_exit(ExitStatus::from_raw(code << 8), self.memory_mib),
+            Ok(Status::Signaled(signal)) => explain_exit(ExitStatus::from_raw(signal), self.memory_mib),
             Err(_) => WorkerGone::Fault("the process that forks the code's processes is gone".to_owned()),
         }
     }
@@ -259,7 +257,7 @@ impl Output {
             let mut buffer = [0; 4096];
             while let Ok(length @ 1..) = pipe.read(&mut buffer) {
                 let mut kept = lock(&keeps);
-                let room = MAX_OUTPUT_BYTES - kept.len();
+                let room = MAX_PRINTED_BYTES - kept.len();
                 kept.extend(&buffer[..length.min(room)]);
             }
         });
@@ -273,35 +271,6 @@ impl Output {
         let _ = self.thread.join();
         std::mem::take(&mut *lock(&self.kept))
     }
-}
-
-/// Explains why a process has ended, and whether the learner's code is to blame.
-fn explain_exit(status: Status, memory_mib: u64) -> WorkerGone {
-    const ABRT: i32 = 6;
-    const SEGV: i32 = 11;
-    const XFSZ: i32 = 25;
-    /// HUP, INT, KILL, TERM, and XCPU for a limit that the user has set. The code can't send a signal to any process,
-    /// not even to itself.
-    const FROM_OUTSIDE: [i32; 5] = [1, 2, 9, 15, 24];
-    let how = match status {
-        Status::Signaled(signal) if FROM_OUTSIDE.contains(&signal) => {
-            return WorkerGone::Fault(format!(
-                "signal {signal} ended the process that the code ran in; somebody may have killed it by hand, or the \
-                 system ran out of memory"
-            ));
-        }
-        Status::Exited(code) => format!("it ended itself with exit status {code}, as `std::process::exit` does"),
-        Status::Signaled(ABRT) => format!(
-            "it was aborted. Usual causes: an endless recursion, more than {memory_mib} MiB of memory, a panic while \
-             panicking, `std::process::abort`"
-        ),
-        Status::Signaled(SEGV) => "it touched memory that is not its own (signal 11)".to_owned(),
-        Status::Signaled(XFSZ) => "it wrote a file that is too long (signal 25)".to_owned(),
-        Status::Signaled(SYS) => "it made a system call that is not allowed (signal 31)".to_owned(),
-        Status::Signaled(signal) => format!("signal {signal} ended it"),
-    };
-    let message = format!("the process that your code ran in is gone: {how}");
-    WorkerGone::Ended { status: CheckStatus::Aborted, message }
 }
 
 /// Keeps this process, and those it starts, on one of the processors that it may use.

@@ -229,6 +229,10 @@ fn nondeterminism_is_noticed_and_named() {
     for behaviour in [Behaviour::SendInTheOrderOfAHashMap, Behaviour::RememberTheMachinesTime] {
         let verdict = verdict(behaviour);
         assert_eq!(verdict.status, CheckStatus::Undecided, "{behaviour:?}");
-        assert!(verdict.message.contains("HashMap") && verdict.message.contains("SystemTime"), "{}", verdict.message);
+        assert!(
+            verdict.message.contains("hash tables") && verdict.message.contains("SystemTime"),
+            "{}",
+            verdict.message
+        );
     }
 }

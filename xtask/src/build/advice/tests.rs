@@ -22,8 +22,6 @@ const ALL: [Mistake; 22] = [
     Mistake::TaskBorrows,
     Mistake::FutureMovedInLoop,
     Mistake::ValueMovedInLoop,
-    Mistake::HashSet,
-    Mistake::HashMap,
     Mistake::StateWithoutHash,
     Mistake::JoinOfNonStrings,
     Mistake::ContextInItsOwnArguments,
@@ -122,14 +120,6 @@ fn what_calls_share_needs_a_lock_that_is_not_held_while_they_wait() {
             });
         }";
     let (source, compiler) = compiled("advice-shared", program);
-    has_the_notes_that_it_names(&source, &compiler);
-}
-
-#[test]
-fn a_hashed_collection_in_a_state_is_named_with_its_replacement() {
-    let program =
-        "#[derive(Hash)]\nstruct Node {\nvotes: HashSet<u8>, // HashSet\nall: Vec<HashMap<u8, u8>>, // HashMap\n}";
-    let (source, compiler) = compiled("advice-hash", program);
     has_the_notes_that_it_names(&source, &compiler);
 }
 

@@ -86,18 +86,9 @@ impl Mistake {
                  before the loop, and pass a `.clone()` of it each time. Leave the call in the loop, even if rustc \
                  suggests moving it out: it would be made only once."
             }
-            Mistake::HashSet => {
-                "this type must be `Hash`, and a `HashSet` is not: its order differs from run to run. Write \
-                 `std::collections::BTreeSet` instead. It is used in the same way, and its elements must be `Ord`."
-            }
-            Mistake::HashMap => {
-                "this type must be `Hash`, and a `HashMap` is not: its order differs from run to run. Write \
-                 `std::collections::BTreeMap` instead. It is used in the same way, and its keys must be `Ord`."
-            }
             Mistake::StateWithoutHash => {
                 "a node's state and its timers must be `Hash`, so that the checks can recognise a state that they have \
-                 seen. Add `Hash` to the type's `#[derive(…)]`. Use `BTreeSet` and `BTreeMap` in it, not `HashSet` or \
-                 `HashMap`."
+                 seen. Add `Hash` to the type's `#[derive(…)]`."
             }
             Mistake::JoinOfNonStrings => {
                 "`join` and `concat` need a list of `String` or `&str`, and a `&String` or a number is neither. Convert \

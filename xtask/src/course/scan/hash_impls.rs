@@ -1,47 +1,41 @@
-//! A `Hash` that is written by hand, in the code of a node.
+//! A `Hash` that is written by hand.
 //!
 //! A search takes two states with the same hash for one. No check can tell that a field was left out, because a node need
-//! not be `Debug` or `PartialEq`.
+//! not be `PartialEq`.
 
-use std::collections::BTreeSet;
+use super::{begins_with, tokens, without_tests};
 
-use super::{Token, begins_with, line_list};
-
-/// The note on the lines of `code` that implement `Hash`, if it has any.
-pub(super) fn note(code: &[Token<'_>]) -> Option<String> {
-    let heads = code.windows(2).filter(|pair| begins_with(pair, &["Hash", "for"]));
-    let lines: BTreeSet<usize> = heads.map(|pair| pair[0].line).collect();
-    (!lines.is_empty() && code.iter().any(|token| token.text == "Context")).then(|| {
-        format!(
-            "{}: if this `Hash` leaves out a part of a node's state, a search takes different states for one, and may \
-             miss a bug. Write `#[derive(Hash)]`.",
-            line_list(&lines)
-        )
-    })
+/// Whether `source` implements the method of `Hash`, under whatever name it has imported the trait.
+pub fn has_hand_written_hash(source: &str) -> bool {
+    let code = without_tests(&tokens(source));
+    let is_method = |at: usize| {
+        let mut parameters = code[at..].iter().map(|token| token.text).skip_while(|text| *text != "(").take(3);
+        parameters.any(|text| text == "self")
+    };
+    (0..code.len()).any(|at| begins_with(&code[at..], &["fn", "hash", "<"]) && is_method(at))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::course::scan::notes;
+    use super::*;
 
-    const NODE: &str = "fn boot(context: &mut Context<'_, Self>) {}";
+    const METHOD: &str = "{ fn hash<H: Hasher>(&self, state: &mut H) {} }";
 
     #[test]
-    fn a_hash_that_is_written_by_hand_for_a_node_gets_a_note() {
-        for head in ["impl Hash for Node", "impl<T: Hash> std::hash::Hash for Log<T>"] {
-            let notes = notes(&format!("{NODE}\n{head} {{}}"));
-            assert!(notes.len() == 1 && notes[0].starts_with("line 2: if this `Hash` leaves out"), "{notes:?}");
+    fn a_hash_that_is_written_by_hand_is_found() {
+        for head in ["impl Hash for Node", "impl<T: Hash> std::hash::Hash for Log<T>", "impl Renamed for Node"] {
+            assert!(has_hand_written_hash(&format!("{head} {METHOD}")), "{head}");
         }
     }
 
     #[test]
-    fn a_derived_one_gets_none_and_neither_does_one_in_a_test_or_without_nodes() {
+    fn a_derived_one_is_not_and_neither_is_one_in_a_test_or_a_function_of_that_name() {
         for source in [
-            &format!("{NODE} #[derive(Hash)] struct Node; impl<T: Hash> Process for Log<T> {{}} // impl Hash for Node"),
-            &format!("{NODE} #[cfg(test)] impl Hash for Node {{}}"),
-            "impl Hash for Key {}",
+            &format!("#[derive(Hash)] struct Node; // impl Hash for Node {METHOD}"),
+            &format!("#[cfg(test)] impl Hash for Node {METHOD}"),
+            "fn hash<T: Hash>(value: &T) -> u64 { 0 } impl Tree { fn hash(&self) -> u64 { 0 } }",
         ] {
-            assert_eq!(notes(source), [""; 0], "{source}");
+            assert!(!has_hand_written_hash(source), "{source}");
         }
     }
 }

@@ -14,7 +14,6 @@ const PAIRS: [&str; 8] = ["=>", "->", "..", "==", "!=", "<=", "&&", "||"];
 pub(super) struct Tree<'s> {
     /// For the arguments of a generic item it is `<>`, because `<` is a comparison.
     pub text: &'s str,
-    pub line: usize,
     pub inner: Vec<Tree<'s>>,
 }
 
@@ -28,7 +27,7 @@ fn siblings<'s>(tokens: &mut &[Token<'s>], depth: usize) -> Vec<Tree<'s>> {
     let mut trees = Vec::new();
     while let [first, rest @ ..] = *tokens {
         *tokens = rest;
-        let mut tree = Tree { text: first.text, line: first.line, inner: Vec::new() };
+        let mut tree = Tree { text: first.text, inner: Vec::new() };
         let is_next = |pair: &&str| rest.first().is_some_and(|next| pair.split_at(1) == (first.text, next.text));
         if let Some(pair) = PAIRS.into_iter().find(is_next) {
             tree.text = pair;
@@ -73,15 +72,4 @@ fn with_generics(trees: Vec<Tree<'_>>) -> Vec<Tree<'_>> {
 /// What comes before the first of these marks, and the rest with that mark.
 pub(super) fn until<'t, 's>(trees: &'t [Tree<'s>], marks: &[&str]) -> (&'t [Tree<'s>], &'t [Tree<'s>]) {
     trees.split_at(trees.iter().position(|tree| marks.contains(&tree.text)).unwrap_or(trees.len()))
-}
-
-/// What comes before the first such mark, and what comes after it.
-pub(super) fn around<'t, 's>(trees: &'t [Tree<'s>], mark: &str) -> (&'t [Tree<'s>], &'t [Tree<'s>]) {
-    let (before, rest) = until(trees, &[mark]);
-    (before, rest.get(1..).unwrap_or_default())
-}
-
-/// The text of the first tree; empty if there is none.
-pub(super) fn first<'s>(trees: &[Tree<'s>]) -> &'s str {
-    trees.first().map_or("", |tree| tree.text)
 }

@@ -21,6 +21,9 @@ use crate::{Context, Failure};
 /// more codegen units it can't inline those of a collection. With fewer, an edit takes a second longer to compile.
 const OPTIMISED: [&str; 2] = ["opt-level=2", "codegen-units=4"];
 
+/// The macro `grade!` of each chapter reads this variable when it is compiled.
+const ISOLATED_ENV: &str = "FAULTLINES_ISOLATED";
+
 /// Compiles what can be read: one package per chapter, or all of a folder as the guests of one program.
 pub(super) fn compile(
     context: &Context,
@@ -44,17 +47,19 @@ pub(super) fn compile(
         let is_in_package = |entry: &&Entry<'_>| package.is_some() && entry.wanted.exercise.has_a_file();
         let (in_package, others): (Vec<_>, Vec<_>) =
             entries.iter().filter(|it| it.is_compiled()).partition(is_in_package);
-        guests.extend(others.iter().map(|Entry { unit, .. }| {
+        guests.extend(others.iter().map(|Entry { unit, is_isolated, .. }| {
             let guest = guest::of_exercise(context, source, part.chapter, &unit.name);
             let own_log = request.own_log.then(|| guest::own_log(context, source, &unit.name)).flatten();
-            Guest { log: own_log.or(guest.log), ..guest }
+            Guest { log: own_log.or(guest.log), is_isolated: *is_isolated, ..guest }
         }));
         let units: Vec<Unit> = in_package.iter().map(|entry| entry.unit.clone()).collect();
+        let isolated = Vec::from_iter(in_package.iter().filter(|it| it.is_isolated).map(|it| it.unit.name.as_str()));
+        let isolated = isolated.join(",");
         if let Some(package) = package.filter(|_| !units.is_empty()) {
             let build_lock = BuildLock::take(context, meter);
             meter.begin_step(&format!("compiling {}", part.chapter.id));
             meter.explain("your code and its checks");
-            let build_result = package_of(context, part.chapter, &package, units, meter)?;
+            let build_result = package_of(context, part.chapter, &package, units, &isolated, meter)?;
             let entries = entries.iter_mut().filter(|entry| entry.wanted.exercise.has_a_file());
             distribute(source, entries, &mut programs.keep(&build_lock, build_result)?);
         }
@@ -76,11 +81,13 @@ pub(super) fn compile(
     Ok(())
 }
 
+/// `isolated` has the ids of the exercises whose nodes get processes of their own, separated by commas.
 fn package_of(
     context: &Context,
     chapter: &Chapter,
     package: &str,
     units: Vec<Unit>,
+    isolated: &str,
     meter: &Meter,
 ) -> Result<BuildResult, Failure> {
     // src, and the package above it.
@@ -105,7 +112,13 @@ fn package_of(
         let args = ["test", "--no-run", "-p", package, "--test", "grade", "--no-default-features", "--features"];
         let args: Vec<String> =
             args.into_iter().map(str::to_owned).chain([features]).chain(optimised.clone()).collect();
-        compile::cargo(context, meter, "grade", &args, &[(fresh::TEXT_ENV, text.clone())])
+        compile::cargo(
+            context,
+            meter,
+            "grade",
+            &args,
+            &[(fresh::TEXT_ENV, text.clone()), (ISOLATED_ENV, isolated.into())],
+        )
     })
 }
 

@@ -31,9 +31,8 @@ mod tests {
             name_causes_of_nondeterminism(source, &mut checks);
             checks[0].message.clone()
         };
-        let source = "static mut A: u8 = 0;\nfn f(m: HashMap<u8, u8>) { m.keys();\nrand::rng(); }";
-        let lines = "line 3 (`rand::rng`), and at line 2 (a `HashMap`; if you iterate over it, use a `BTreeMap`), and \
-                     at line 1 (a `static` that changes)";
+        let source = "fn f(m: HashMap<u8, u8>) { m.keys();\nstd::thread::spawn(g);\nrand::rng(); }";
+        let lines = "line 2 (`std::thread::spawn`), and at line 3 (`rand::rng`)";
         let specific = Undecided::NotDeterministic(Some(lines)).to_string();
         assert_eq!(told(source, CheckStatus::Undecided, &general), specific);
         assert_eq!(told("fn f() { std::process::exit(0) }", CheckStatus::Undecided, &general), general);

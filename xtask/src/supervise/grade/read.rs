@@ -6,7 +6,7 @@ use super::request::Request;
 use crate::Context;
 use crate::course::source::Unit;
 use crate::course::target::{Part, Wanted};
-use crate::course::{layers, stub};
+use crate::course::{layers, scan, stub};
 
 /// An exercise on its way to a result.
 pub(super) struct Entry<'c> {
@@ -26,6 +26,10 @@ pub(super) struct Entry<'c> {
     pub(super) begun: bool,
     /// Whether the source is still the stub, and is therefore not compiled.
     pub(super) untouched: bool,
+    /// Whether its nodes need processes of their own, because of a `static`.
+    pub(super) is_isolated: bool,
+    /// Whether a search can't rely on its `Hash`.
+    pub(super) has_hand_written_hash: bool,
     /// If the exercise has layers: those that are not written yet. It is not begun until there are none.
     pub(super) unwritten_layers: Vec<String>,
 }
@@ -69,8 +73,31 @@ pub(super) fn read<'c>(context: &Context, request: &'c Request<'c>, skip_stubs: 
         let untouched = skip_stubs && (is_waiting || stub::is_untouched(&context.root, part.chapter, &unit.name, text));
         let warnings = Vec::new();
         let program = None;
-        Entry { wanted, unit, units, source, compiler, warnings, program, begun, untouched, unwritten_layers }
+        let code = if untouched { String::new() } else { whole_text(&units) };
+        let is_isolated = scan::has_changing_static(&code);
+        let has_hand_written_hash = scan::has_hand_written_hash(&code);
+        Entry {
+            wanted,
+            unit,
+            units,
+            source,
+            compiler,
+            warnings,
+            program,
+            begun,
+            untouched,
+            is_isolated,
+            has_hand_written_hash,
+            unwritten_layers,
+        }
     };
     let chapter = |part: &'c Part<'c>| (part, part.exercises.iter().map(|wanted| entry(part, wanted)).collect());
     request.selection.chapters.iter().map(chapter).collect()
+}
+
+/// The text of all files of these units.
+fn whole_text(units: &[Unit]) -> String {
+    let files =
+        units.iter().flat_map(|unit| crate::course::progress::files_of(unit.folder.parent().unwrap(), &unit.name));
+    files.filter_map(|file| std::fs::read_to_string(file).ok()).collect::<Vec<_>>().join("\n")
 }

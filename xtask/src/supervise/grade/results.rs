@@ -26,6 +26,7 @@ pub(super) fn summary(
         let exercises = entries.iter().zip(outcomes.by_ref()).map(|(entry, outcome)| {
             let mut result = result(entry, outcome);
             result.notes.extend(added.clone().filter(|_| entry.begun));
+            result.notes.extend((entry.is_isolated && entry.program.is_some()).then(|| ISOLATED.to_owned()));
             result.notes.extend(entry.warnings.clone());
             result
         });
@@ -67,8 +68,7 @@ pub fn result_without_checks(wanted: &Wanted<'_>, text: &str, compiler: &str) ->
         checks: Vec::new(),
         stages: stages(wanted, &[]),
         compiler: compiler.to_owned(),
-        notes: [Vec::from_iter(missing_type), advice::notes(compiler, text), scan::notes_in(&wanted.exercise.id, text)]
-            .concat(),
+        notes: [Vec::from_iter(missing_type), advice::notes(compiler, text)].concat(),
     }
 }
 
@@ -84,7 +84,11 @@ pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, mut outc
     let mut result = result_without_checks(wanted, text, "");
     result.status = if begun { ExerciseStatus::of(&outcome.checks) } else { ExerciseStatus::NotStarted };
     if result.status == ExerciseStatus::Failed {
-        result.notes.splice(..0, unwritten::note(text, &outcome.checks));
+        result.notes.extend(unwritten::note(text, &outcome.checks));
+    }
+    // A call that has done no harm in any run is not worth a note, unless it makes every check wait.
+    if result.status == ExerciseStatus::Failed || scan::blocks(text) {
+        result.notes.extend(scan::notes(text));
     }
     result.points.earned =
         outcome.checks.iter().filter(|check| check.holds()).map(|check| worth(wanted, &check.name)).sum();
@@ -116,6 +120,10 @@ fn worth(wanted: &Wanted<'_>, name: &str) -> u32 {
     wanted.exercise.checks.iter().find(|check| check.name == name).map_or(0, |check| check.points)
 }
 
+const ISOLATED: &str = "your code has a `static` that changes, so each node or object runs in a process of its own, as \
+                        in a real system. That is much slower, and a failure can't show states or lines of code. A \
+                        field of your own type avoids that.";
+
 const UNTOUCHED: &str = "not begun: the file is still unchanged";
 
 fn chapter_result(part: &Part<'_>, exercises: Vec<ExerciseResult>) -> ChapterResult {
@@ -135,18 +143,17 @@ mod tests {
     use crate::course::stage::tests::staged;
 
     #[test]
-    fn a_note_on_the_order_of_a_map_is_there_whatever_the_verdict_and_changes_none() {
+    fn a_call_that_leaves_the_simulation_gets_a_note_only_if_it_may_explain_something() {
         let exercise = staged();
         let wanted =
             Wanted { exercise: &exercise, checks: exercise.checks.iter().map(|it| it.name.as_str()).collect() };
-        for status in [CheckStatus::Holds, CheckStatus::Violated, CheckStatus::Undecided] {
-            let result = |text| {
-                let checks = wanted.checks.iter().map(|name| CheckResult::new(*name, status, "")).collect();
-                result_with_checks(&wanted, text, true, Outcome { checks, ..Outcome::default() })
-            };
-            let mut noted = result("fn f(map: HashMap<u8, u8>) {\nmap.keys(); }");
-            assert!(noted.notes.remove(0).starts_with("line 1: a `HashMap`"));
-            assert_eq!(noted, result("fn f(map: BTreeMap<u8, u8>) {\nmap.keys(); }"));
-        }
+        let notes = |text, status| {
+            let checks = wanted.checks.iter().map(|name| CheckResult::new(*name, status, "")).collect();
+            result_with_checks(&wanted, text, true, Outcome { checks, ..Outcome::default() }).notes.len()
+        };
+        let statuses = [CheckStatus::Holds, CheckStatus::Violated, CheckStatus::Undecided];
+        assert_eq!(statuses.map(|status| notes("fn f() { std::time::Instant::now(); }", status)), [0, 1, 1]);
+        assert_eq!(statuses.map(|status| notes("fn f() { std::thread::sleep(d); }", status)), [1, 1, 1]);
+        assert_eq!(statuses.map(|status| notes("fn f(map: HashMap<u8, u8>) { map.keys(); }", status)), [0, 0, 0]);
     }
 }

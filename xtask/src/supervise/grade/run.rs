@@ -4,6 +4,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use report::CheckResult;
+use report::coverage::HAND_WRITTEN_HASH;
 
 use super::jobs;
 use super::progress::DeepProgress;
@@ -111,15 +112,16 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
     let stages = entry.wanted.exercise.checks.iter().filter(|_| request.stories.is_some());
     let stages =
         stages.filter_map(|check| Some(["--stage".to_owned(), format!("{}={}", check.name, check.stage.as_ref()?)]));
+    let hash = entry.has_hand_written_hash.then(|| HAND_WRITTEN_HASH.to_owned());
     Some(Job {
         program: entry.program.clone()?,
         exercise: entry.wanted.exercise.id.clone(),
         checks: entry.wanted.by_stage(),
         unlisted: false,
-        options: [request.options(), stages.flatten().collect(), kept].concat(),
+        options: [request.options(), stages.flatten().collect(), kept, Vec::from_iter(hash)].concat(),
         budget: context.course.budget,
         time: None,
-        apart: false,
+        apart: entry.is_isolated,
     })
 }
 

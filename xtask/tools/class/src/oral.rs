@@ -77,7 +77,7 @@ impl fmt::Display for NoQuestion {
             NoQuestion::Stops(words) => write!(out, "it hangs or ends its process (\"{words}\")"),
             NoQuestion::OutOfTime => out.write_str("it has used up its time; --time-factor 3 gives it more"),
             NoQuestion::DiffersWithoutJudge => out.write_str(
-                "it does not run the same way when its state is read. Look for a `static`, a real clock, a HashMap, \
+                "it does not run the same way when its state is read. Look for a `static`, a real clock, \
                  or a Debug that hangs",
             ),
             NoQuestion::Idle => write!(out, "in {TRIES} runs, it does nothing after the fault"),

@@ -12,7 +12,7 @@ use crate::consistent_hashing::world::{Load, Make, members_in_words};
 use crate::consistent_hashing::{SAME_OWNER, SAME_PLACEMENT};
 
 /// Every key has one owner, and each instance names the same. Instances with the same joins are compared first, so that
-/// a randomly seeded hasher gets the same report in each run.
+/// the order of the joins is not blamed for a hasher that differs between machines.
 pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict {
     let [owners, others @ ..] = [(); 3].map(|()| load.fleet.placement(*make).replicas(load.keys, 1));
     if others.iter().any(|other| *other != owners) {
@@ -20,7 +20,7 @@ pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdic
             SAME_OWNER,
             "two instances disagree on the owner of some keys, although the same members joined both in the same order",
             "two instances with the same members and weights give a key the same owner",
-            "the owner depends on something else; a common cause is a randomly seeded hasher, such as HashMap's",
+            "the owner depends on something else, such as a `DefaultHasher` or a `RandomState`; use `hash64`",
         ));
     }
     let mut backwards = make();
@@ -43,7 +43,7 @@ pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdic
 }
 
 /// Instances with the same joins return the same replicas and assignments. Three are compared, because two may agree by
-/// chance. The violation names no key: with a randomly seeded hasher, that would differ each time.
+/// chance.
 pub fn instances_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict {
     let [one, others @ ..] = [(); 3].map(|()| load.fleet.placement(*make));
     // A random seed moves most keys, so a sample is enough.
@@ -55,7 +55,7 @@ pub fn instances_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Ver
             SAME_PLACEMENT,
             "two instances place some keys differently, although the same members joined both in the same order",
             "two instances with the same members and weights place every key in the same way",
-            "the placement depends on something else; a common cause is a randomly seeded hasher, such as HashMap's",
+            "the placement depends on something else, such as a `DefaultHasher` or a `RandomState`; use `hash64`",
         ));
     }
     // Without slack, some member is full in nearly every fleet.

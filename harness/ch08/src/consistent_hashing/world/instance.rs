@@ -3,6 +3,9 @@
 //! The promises ask about hundreds of keys at a time and name them by their numbers. So a placement in another process
 //! is not asked once for every key.
 
+use std::cell::RefCell;
+
+use sim::hashing::Hashing;
 use sim::{heartbeat, narration};
 
 use super::keys::Keys;
@@ -33,6 +36,46 @@ pub trait Instance {
     /// See [`Placement::assign`].
     fn assign(&self, keys: Keys, slack_percent: u32) -> Vec<Member> {
         self.assign_chosen(keys, &Vec::from_iter(0..keys.count as usize), slack_percent)
+    }
+}
+
+/// An instance on a machine of its own. Its hash tables have their own order, and its `DefaultHasher` is that of another
+/// Rust release.
+struct OnOwnMachine {
+    instance: Box<dyn Instance>,
+    hashing: RefCell<Hashing>,
+}
+
+/// Makes an instance that shares no hasher with any other.
+pub fn on_own_machine(make: Make) -> Box<dyn Instance> {
+    let mut hashing = Hashing::of_another_build();
+    let entered = hashing.enter();
+    let instance = make();
+    drop(entered);
+    Box::new(OnOwnMachine { instance, hashing: RefCell::new(hashing) })
+}
+
+impl Instance for OnOwnMachine {
+    fn join(&mut self, member: Member, weight: u32) {
+        let _entered = self.hashing.get_mut().enter();
+        self.instance.join(member, weight);
+    }
+
+    fn leave(&mut self, member: Member) {
+        let _entered = self.hashing.get_mut().enter();
+        self.instance.leave(member);
+    }
+
+    fn replicas_chosen(&self, keys: Keys, chosen: &[usize], count: usize) -> Vec<Vec<Member>> {
+        let mut hashing = self.hashing.borrow_mut();
+        let _entered = hashing.enter();
+        self.instance.replicas_chosen(keys, chosen, count)
+    }
+
+    fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
+        let mut hashing = self.hashing.borrow_mut();
+        let _entered = hashing.enter();
+        self.instance.assign_chosen(keys, chosen, slack_percent)
     }
 }
 

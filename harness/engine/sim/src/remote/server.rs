@@ -59,8 +59,9 @@ impl NodeServer {
     ///
     /// When the learner's code panics, and when a message can't be read back from its bytes.
     pub fn serve(&mut self, command: &[u8]) -> Vec<u8> {
-        let CommandBatch { commands, wants_view, fingerprints } =
+        let CommandBatch { commands, wants_view, fingerprints, is_hash_hand_written } =
             codec::load(command).expect("orders come from the judge");
+        crate::digest::set_hash_is_hand_written(is_hash_hand_written);
         // Take the effects out, so that a handler that panics leaves none behind for the next handler.
         let mut collected = std::mem::take(&mut self.effects);
         for command in commands {

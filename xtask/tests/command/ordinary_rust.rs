@@ -1,0 +1,102 @@
+//! Hash tables, statics and a hand-written `Hash` get the verdict that they would deserve on real machines.
+
+use report::{CheckStatus, ExerciseResult, ExerciseStatus, Summary};
+
+use crate::checkout::Checkout;
+
+const MOVING_TARGETS: &str = "ch01-what-is-a-distributed-system/src/moving_targets.rs";
+const UNIQUE_IDS: &str = "ch03-messages/src/unique_ids.rs";
+const GOSSIP: &str = "ch03-messages/src/gossip_broadcast.rs";
+const TWO_PHASE_COMMIT: &str = "ch09-transactions/src/two_phase_commit.rs";
+
+const COUNTER: &str = "use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
+    static NEXT: AtomicU64 = AtomicU64::new(0);
+    const BLOCK";
+const COUNTED_IN_A_STATIC: [(&str, &str); 2] = [
+    ("const BLOCK", COUNTER),
+    (
+        "let counters = self.next..self.next + count;",
+        "let first = NEXT.fetch_add(count, SeqCst);\nlet counters = first..first + count;",
+    ),
+];
+
+/// Makes our solution with these replacements the learner's file.
+fn write_solution(checkout: &Checkout, file: &str, edits: &[(&str, &str)]) {
+    let mut source = checkout.read(&format!("solutions/{file}"));
+    for (old, new) in edits {
+        assert!(source.contains(old), "{file} no longer has `{old}`");
+        source = source.replace(old, new);
+    }
+    checkout.write(&format!("exercises/{file}"), source);
+}
+
+fn check(checkout: &Checkout, args: &[&str]) -> ExerciseResult {
+    let mut summary: Summary = checkout.run(&[&["check", "--json"], args].concat()).json();
+    summary.chapters.remove(0).exercises.remove(0)
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn hash_tables_pass_in_async_code_and_in_nodes_without_a_note() {
+    let checkout = Checkout::fresh();
+    write_solution(&checkout, MOVING_TARGETS, &[("BTreeMap", "HashMap")]);
+    write_solution(&checkout, TWO_PHASE_COMMIT, &[("BTreeMap", "HashMap"), ("BTreeSet", "HashSet")]);
+    for id in ["moving_targets", "two_phase_commit"] {
+        let result = check(&checkout, &[id]);
+        assert_eq!((result.status, &result.notes[..]), (ExerciseStatus::Passed, &[][..]), "{result:?}");
+    }
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn code_that_relies_on_the_order_of_a_hash_table_fails_and_replays() {
+    let checkout = Checkout::fresh();
+    let position = "let nodes: std::collections::HashSet<NodeId> = context.nodes().collect();
+        let me = nodes.iter().position(|node| *node == context.me()).unwrap() as u64;";
+    write_solution(&checkout, UNIQUE_IDS, &[("let me = context.me().index() as u64;", position)]);
+    let promise = "unique_ids/no_two_nodes_hand_out_the_same_id";
+    let [own, as_a_folder] =
+        [&[promise][..], &[promise, "--root", "exercises"]].map(|args| check(&checkout, args).checks.remove(0));
+    assert_eq!((own.status, &own.replay), (CheckStatus::Violated, &as_a_folder.replay));
+    checkout.run(&["replay", &own.replay.unwrap()]).exits(1).says("both handed out id");
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn each_node_and_each_boot_has_a_static_of_its_own() {
+    let checkout = Checkout::fresh();
+    let restored =
+        ("Node { next: reserved, reserved }", "NEXT.store(reserved, SeqCst);\nNode { next: reserved, reserved }");
+    write_solution(&checkout, UNIQUE_IDS, &[&COUNTED_IN_A_STATIC[..], &[restored]].concat());
+    for args in [&["unique_ids/count"][..], &["unique_ids/count", "--root", "exercises"]] {
+        assert_eq!(check(&checkout, args).status, ExerciseStatus::Passed);
+    }
+
+    // In one process, this counter would survive a crash.
+    write_solution(&checkout, UNIQUE_IDS, &COUNTED_IN_A_STATIC);
+    let forgetful = check(&checkout, &["unique_ids/a_crash_breaks_no_promise"]).checks.remove(0);
+    assert_eq!(forgetful.status, CheckStatus::Violated);
+    checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("a process of its own");
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn a_search_sees_past_a_hand_written_hash_and_does_not_claim_every_run() {
+    let checkout = Checkout::fresh();
+    let searches = |edits: &[(&str, &str)]| {
+        write_solution(&checkout, GOSSIP, edits);
+        let result = check(&checkout, &["gossip_broadcast/tell"]);
+        assert_eq!(result.status, ExerciseStatus::Passed);
+        result.checks.into_iter().map(|check| check.message).collect::<String>()
+    };
+    let derived = searches(&[]);
+    let by_hand = searches(&[(
+        "#[derive(Clone, Debug, Hash)]\npub struct Node {",
+        "impl std::hash::Hash for Node { fn hash<H: std::hash::Hasher>(&self, _: &mut H) {} }
+        #[derive(Clone, Debug)]\npub struct Node {",
+    )]);
+    let states =
+        |text: &str| Vec::from_iter(text.split(" states").next().unwrap().rsplit('(').next().map(String::from));
+    assert!(derived.contains("every run") && !by_hand.contains("every run"), "{derived}\n{by_hand}");
+    assert_eq!(states(&by_hand), states(&derived));
+}

@@ -32,6 +32,12 @@ pub fn beside(file: &Path, name: &str) -> PathBuf {
     of_release(file.parent().expect("it is in the folder of a release"), name)
 }
 
+/// The first digits of the commit of the release in whose folder `file` is.
+pub fn commit_of(file: &Path) -> String {
+    let folder = file.parent().and_then(Path::file_name).expect("it is in the folder of a release");
+    folder.to_string_lossy().into_owned()
+}
+
 /// The text of a file.
 #[track_caller]
 pub fn text(path: &Path) -> String {

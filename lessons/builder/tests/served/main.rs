@@ -6,6 +6,7 @@ mod nodes;
 mod pdf;
 mod proxy;
 mod released;
+mod released_lectures;
 mod solved;
 #[cfg(unix)]
 mod started;

@@ -77,3 +77,21 @@ fn the_entries_of_a_releases_exercises_are_read_and_its_recorded_examples_are_dr
         }
     }
 }
+
+#[test]
+#[ignore = "needs the git history"]
+fn the_site_keeps_the_mutants_that_a_link_from_the_last_release_can_name() {
+    let commit = commits().last().expect("there is a release");
+    let git = released::find(testkit::root(), commit).expect("git has every release");
+    let files = version::of_commit(git, commit).expect("git can read it");
+    let scratch = Scratch::new("released-mutants");
+    for (path, file) in files.iter().filter(|(path, _)| path.starts_with("lessons/plays/")) {
+        scratch.write(path, &file.bytes);
+    }
+    for id in version::exercises(&files).keys() {
+        let [released, today] =
+            [&scratch.0, testkit::root()].map(|root| LessonPlays::load(root, id).unwrap_or_else(|why| panic!("{why}")));
+        let gone = &released.mutants() - &today.mutants();
+        assert!(gone.is_empty(), "no play of `{id}` has {gone:?}");
+    }
+}

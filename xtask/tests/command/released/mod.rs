@@ -8,6 +8,7 @@ mod launcher;
 mod names;
 mod own_tests;
 mod projects;
+mod questions;
 mod store_on_raft;
 mod stored;
 mod tokens;

@@ -71,6 +71,23 @@ fn an_assignment_still_belongs_to_its_results() {
 }
 
 #[test]
+fn the_times_extensions_and_addresses_from_a_worksheet_are_kept_without_it() {
+    let origins = |report: &Value| {
+        let submissions = report["submissions"].as_array().expect("a list").iter();
+        let fields = ["/handed_in", "/due", "/extended_to", "/late", "/students/0/email"];
+        Vec::from_iter(submissions.map(|one| fields.map(|field| one["origin"].pointer(field).cloned())))
+    };
+    for worksheet in recorded::all("worksheet.csv") {
+        let desk = desk(&worksheet.with_file_name("results"));
+        let released = recorded::json(&worksheet.with_file_name("grade.json"));
+        for source in ["results", "results/results.json"] {
+            let today = recorded::parse(&grade(&desk, &format!("merge {source} --json"), 0));
+            assert_eq!(origins(&today), origins(&released), "{source} beside {}", worksheet.display());
+        }
+    }
+}
+
+#[test]
 fn a_missing_verdict_and_a_wrong_question_keep_their_exit_statuses() {
     let desk = desk(&recorded::path("6fc8994c/results"));
     fs::remove_file(desk.path().join("results/parts/bob/lamport_clock.json")).expect("it is recorded");

@@ -3,14 +3,14 @@
 use crate::checkout::Checkout;
 
 /// One edit in a `diff` block of the tutorial. If it has no old text, the new text goes at the end of the file.
-#[derive(Debug, Default)]
-struct Hunk {
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Hunk {
     path: String,
     old: String,
     new: String,
 }
 
-fn hunks(tutorial: &str) -> Vec<Hunk> {
+pub fn hunks(tutorial: &str) -> Vec<Hunk> {
     let blocks = tutorial.split("```diff\n").skip(1).map(|rest| rest.split("```").next().unwrap());
     let mut hunks = Vec::<Hunk>::new();
     for line in blocks.flat_map(str::lines) {
@@ -39,8 +39,11 @@ fn the_template_is_proved_before_and_after_the_tutorial() {
     checkout.run(&["new", "my_counter", "--chapter", "ch03"]).exits(0).says("a copy of the template");
     checkout.run(&["prove", "my_counter"]).exits(0);
     checkout.run(&["lesson", "my_counter"]).exits(0).says("No node counts too much");
+    follow_tutorial(&checkout, hunks(&checkout.read("CONTRIBUTING.md")));
+}
 
-    let hunks = hunks(&checkout.read("CONTRIBUTING.md"));
+/// Edits the new exercise `my_counter`, which then has to be proved.
+pub fn follow_tutorial(checkout: &Checkout, hunks: Vec<Hunk>) {
     assert!(hunks.iter().any(|hunk| hunk.path.ends_with("mutants.toml")), "{hunks:?}");
     for Hunk { path, old, new } in hunks {
         let text = checkout.read(&path);

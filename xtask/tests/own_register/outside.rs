@@ -5,6 +5,11 @@ use std::process::Command;
 
 use testkit::{Ran, Scratch, recorded};
 use xtask::Context;
+use xtask::author::prove::released;
+use xtask::course::version;
+
+const PAGE: &str = "docs/own-system.md";
+const TEMPLATE: &str = "lessons/project/src/lib.rs";
 
 /// What is added to the template of a project.
 const ADDITION: &str = r#"
@@ -18,16 +23,19 @@ fn a_false_promise() {
 }
 "#;
 
-fn documented_manifest() -> String {
-    let page = recorded::text(&testkit::root().join("docs/own-system.md")).replace("\r\n", "\n");
+fn todays(path: &str) -> String {
+    recorded::text(&testkit::root().join(path)).replace("\r\n", "\n")
+}
+
+fn documented_manifest(page: &str) -> String {
     let (_, section) = page.split_once("## From a crate outside the course").expect("the page has this section");
     let (_, block) = section.split_once("```toml\n").expect("the section has a manifest");
     block.split_once("```").expect("the manifest ends").0.to_owned()
 }
 
 /// The documented manifest with paths in place of the git repository, which lacks what is not committed.
-fn manifest(context: &Context) -> String {
-    let mut manifest = documented_manifest();
+fn manifest(context: &Context, page: &str) -> String {
+    let mut manifest = documented_manifest(page);
     for (name, folder) in [("simulation", "harness/kits/simulation"), ("prints", "harness/support/prints")] {
         let by_path = format!("{name} = {{ path = {:?} }}", context.root.join(folder));
         manifest = manifest.replace(&format!("{name} = {{ git = \"URL\" }}"), &by_path);
@@ -40,7 +48,7 @@ fn the_documented_profile_names_only_packages_that_simulation_uses() {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["tree", "--offline", "-p", "simulation", "--edges", "normal", "--prefix", "none"]);
     let tree = Ran::of(cargo.current_dir(testkit::root())).exits(0).stdout;
-    let manifest: toml::Table = documented_manifest().parse().unwrap();
+    let manifest: toml::Table = documented_manifest(&todays(PAGE)).parse().unwrap();
     let packages = manifest["profile"]["dev"]["package"].as_table().expect("it is a table");
     assert!(packages.contains_key("simulation"));
     for name in packages.keys().filter(|name| *name != "*") {
@@ -51,11 +59,30 @@ fn the_documented_profile_names_only_packages_that_simulation_uses() {
 #[test]
 #[ignore = "full tier: compiles the engine in another workspace"]
 fn a_crate_outside_the_course_passes_and_fails_with_its_own_allocator_and_without_flags() {
+    assert_passes_and_fails(&todays(PAGE), &todays(TEMPLATE));
+}
+
+#[test]
+#[ignore = "full tier: compiles the engine in another workspace"]
+fn the_last_releases_crate_outside_the_course_is_as_todays_or_passes_and_fails_too() {
+    let commit = released::COMMITS.last().expect("there is a release");
+    let Ok(git) = released::find(testkit::root(), commit) else { testkit::skip_for_lack_of_history() };
+    let release = version::of_commit(git, commit).expect("git can read it");
+    let [page, template] = [PAGE, TEMPLATE].map(|path| release[path].text());
+    let manifest = documented_manifest(&page);
+    assert!(manifest.contains("simulation = "), "{manifest}");
+    if manifest != documented_manifest(&todays(PAGE)) || template != todays(TEMPLATE) {
+        assert_passes_and_fails(&page, &template);
+    }
+}
+
+/// Tests a crate with the manifest in this page, and with this template of a project as its code.
+fn assert_passes_and_fails(page: &str, template: &str) {
     let context = Context::load().unwrap();
     let folder = Scratch::new("outside");
-    folder.write("Cargo.toml", manifest(&context));
+    folder.write("Cargo.toml", manifest(&context, page));
     fs::copy(context.root.join("Cargo.lock"), folder.path("Cargo.lock")).unwrap();
-    folder.write("src/lib.rs", recorded::text(&context.root.join("lessons/project/src/lib.rs")) + ADDITION);
+    folder.write("src/lib.rs", format!("{template}{ADDITION}"));
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["test", "--lib", "--offline", "--target-dir"]).arg(context.scratch().join("outside"));
     cargo.current_dir(&folder.0).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");

@@ -1,6 +1,7 @@
 //! What was released goes on working. `xtask/tests/released/README.md` says what is recorded, and how.
 
 mod corrections;
+mod documented;
 mod history;
 mod instructor;
 #[cfg(unix)]

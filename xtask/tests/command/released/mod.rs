@@ -1,6 +1,7 @@
 //! What was released goes on working. `xtask/tests/released/README.md` says what is recorded, and how.
 
 mod corrections;
+mod documented;
 mod history;
 mod instructor;
 #[cfg(unix)]
@@ -8,6 +9,7 @@ mod launcher;
 mod names;
 mod own_tests;
 mod projects;
+mod questions;
 mod store_on_raft;
 mod stored;
 mod tokens;

@@ -2,12 +2,16 @@
 //!
 //! A command that needs one of them has to name it: a block in its fence and in the paragraph before it, and any other
 //! command in its paragraph or message. A path that is known only at run time is quoted by `xtask::system::shell`.
+//!
+//! The pages also name only commands and flags that the course has.
 
 use std::fs;
 use std::path::Path;
 
+use clap::CommandFactory;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 use ra_ap_rustc_lexer::{FrontmatterAllowed, LiteralKind, TokenKind, tokenize};
+use xtask::cli::Cli;
 use xtask::course::checkout::relative;
 
 /// Outside a block of shell code, a command is known by its first word.
@@ -297,4 +301,84 @@ fn a_command_for_one_shell_is_accepted_only_if_its_reader_sees_which() {
     assert!(in_markdown("In bash, run `A=1 cargo test`.").is_empty());
     assert!(!in_markdown("We like bash.\n\nRun `A=1 cargo test`.").is_empty());
     assert!(in_message("In bash:\n  A=1 cargo test").is_empty());
+}
+
+/// The text of each code span of a page, and each line of its code blocks.
+fn code_in(page: &str) -> Vec<String> {
+    let mut found = Vec::new();
+    let mut is_in_block = false;
+    for event in Parser::new_ext(page, Options::ENABLE_TABLES) {
+        match event {
+            Event::Start(Tag::CodeBlock(_)) => is_in_block = true,
+            Event::End(TagEnd::CodeBlock) => is_in_block = false,
+            Event::Text(code) if is_in_block => found.extend(code.lines().map(str::to_owned)),
+            Event::Code(span) => found.push(span.into_string()),
+            _ => {}
+        }
+    }
+    found
+}
+
+/// The long flags of a command; `None` if there is no such command.
+fn flags_of(cli: &clap::Command, name: &str) -> Option<Vec<String>> {
+    let arguments = cli.find_subcommand(name)?.get_arguments();
+    let mut flags: Vec<_> = arguments.filter_map(clap::Arg::get_long).map(|long| format!("--{long}")).collect();
+    // A program of its own parses its arguments itself, and its help is stored.
+    let help = fs::read_to_string(testkit::root().join(format!("xtask/src/show/help/{name}.txt"))).unwrap_or_default();
+    let options = help.lines().map(str::trim).filter(|line| line.starts_with('-'));
+    flags.extend(options.filter_map(|line| line.split(' ').find(|word| word.starts_with("--"))).map(str::to_owned));
+    Some(flags)
+}
+
+/// The first command or flag in this code that the course does not have. Prose often leaves out `cargo xtask`.
+fn unknown_word<'a>(cli: &clap::Command, code: &'a str) -> Option<&'a str> {
+    let line = ["cargo xtask ", "faultlines "].iter().find_map(|program| code.trim().strip_prefix(program));
+    // A gap or a shell's operator ends the command, and what follows `--` is passed on.
+    let mut words = words(line.unwrap_or(code)).take_while(|word| !["", "--", "|", "&&"].contains(word));
+    let name = words.next()?;
+    let Some(flags) = flags_of(cli, name) else {
+        // `init` is the launcher's own command, and a word in capitals is a placeholder.
+        let is_a_name = name != "init" && name.chars().all(|letter| letter.is_ascii_lowercase());
+        return (line.is_some() && is_a_name).then_some(name);
+    };
+    let mut named = words.filter(|word| word.starts_with("--")).filter_map(|word| word.split('=').next());
+    named.find(|flag| !flags.iter().any(|known| known == flag))
+}
+
+/// The command line, with its global flags in each command.
+fn built_cli() -> clap::Command {
+    let mut cli = Cli::command();
+    cli.build();
+    cli
+}
+
+#[test]
+fn the_pages_name_only_commands_and_flags_that_exist() {
+    let cli = built_cli();
+    let is_about_the_past = |path: &str| path == "CHANGELOG.md" || path.starts_with("xtask/tests/released/");
+    let mut found = Vec::new();
+    for path in files(testkit::root()).iter().filter(|path| path.ends_with(".md") && !is_about_the_past(path)) {
+        let page = fs::read_to_string(testkit::root().join(path)).expect("a page can be read");
+        for code in code_in(&page) {
+            found.extend(unknown_word(&cli, &code).map(|word| format!("{path}: `{word}` in `{code}`")));
+        }
+    }
+    assert!(found.is_empty(), "The course has no such command or flag:\n{}", found.join("\n"));
+}
+
+#[test]
+fn an_unknown_command_or_flag_is_found_with_or_without_its_program() {
+    let cli = built_cli();
+    for (code, unknown) in [
+        ("cargo xtask check raft --deep --seed=7 --root course", None),
+        ("faultlines init course", None),
+        ("grade merge results --json", None),
+        ("git fetch --unshallow", None),
+        ("cargo xtask verify raft", Some("verify")),
+        ("faultlines check --anyway", Some("--anyway")),
+        ("grade submissions --deeper", Some("--deeper")),
+    ] {
+        assert_eq!(unknown_word(&cli, code), unknown, "{code}");
+    }
+    assert_eq!(code_in("Run `a`, not b:\n\n```sh\nc\nd\n```"), ["a", "c", "d"]);
 }

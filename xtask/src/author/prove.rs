@@ -74,7 +74,7 @@ pub struct Effort {
     pub plays: u64,
     /// Whether the correct nodes of a heavy exercise are optimised, unlike a learner's.
     pub optimises_nodes: bool,
-    /// Whether the correct code of [earlier releases](released) has to pass too.
+    /// Whether the correct code of [the last release](released) has to pass too.
     pub released: bool,
     /// Whether only a fixed sample of the mutants runs.
     pub samples_mutants: bool,
@@ -233,7 +233,7 @@ pub fn prove(
     Ok(Proof { schema: SCHEMA, exercises })
 }
 
-/// The specimens of each exercise, and those of earlier releases if they are wanted. The latter stay outside the
+/// The specimens of each exercise, and those of the last release if they are wanted. The latter stay outside the
 /// collections: they don't count among the variants that an exercise needs.
 fn collect_specimens<'c>(
     context: &'c Context,

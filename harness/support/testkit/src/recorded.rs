@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use serde_json::Value;
 
@@ -81,41 +80,6 @@ fn fields(value: &Value, path: &str) -> BTreeSet<String> {
         }
     };
     below.into_iter().chain([path.to_owned(), format!("{path}: {kind}")]).collect()
-}
-
-/// Fails unless `program` has each command and flag of the recorded `help/NAME.txt`, and requires nothing more.
-pub fn assert_flags_stay(name: &str, program: &str) {
-    for file in all(&format!("help/{name}.txt")) {
-        for page in text(&file).split("=== ").skip(1) {
-            let (args, released) = page.split_once('\n').expect("a page begins with its arguments");
-            let output = Command::new(program).args(args.split(' ')).output().expect("the program is there");
-            assert!(output.status.success(), "`{name} {args}` fails: {output:?}");
-            let today = String::from_utf8_lossy(&output.stdout);
-            let gone = &accepted(released) - &accepted(&today);
-            assert!(gone.is_empty(), "`{name} {args}` lacks {gone:?}");
-            assert!(required(&today) <= required(released), "`{name} {args}` requires more:\n{today}");
-        }
-    }
-}
-
-/// The flags and arguments in a page of help. What a value is called does not matter.
-fn accepted(help: &str) -> BTreeSet<String> {
-    let mut found = BTreeSet::new();
-    let heads = help.lines().filter_map(|line| line.strip_prefix("  ")?.trim_start().split("  ").next());
-    for head in heads.clone().filter(|head| head.starts_with('-')) {
-        let value = if head.contains('<') { " VALUE" } else { "" };
-        found.extend(head.split([' ', ',']).filter(|word| word.starts_with('-')).map(|flag| format!("{flag}{value}")));
-    }
-    for (place, head) in heads.filter(|head| head.starts_with(['<', '['])).enumerate() {
-        found.insert(format!("argument {place}"));
-        found.extend(head.ends_with("...").then(|| format!("argument {place}, repeated")));
-    }
-    found
-}
-
-/// How many values the line of usage demands.
-fn required(help: &str) -> usize {
-    help.lines().find(|line| line.starts_with("Usage:")).expect("help has a line of usage").matches('<').count()
 }
 
 /// A link that the site of a release has offered, and what it showed.

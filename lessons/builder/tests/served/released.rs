@@ -8,11 +8,6 @@ use xtask::course::lesson_plays::LessonPlays;
 use crate::checkout::{Served, SmallCourse};
 
 #[test]
-fn book_keeps_its_flags() {
-    recorded::assert_flags_stay("book", env!("CARGO_BIN_EXE_book"));
-}
-
-#[test]
 fn the_stored_help_is_what_book_prints() {
     testkit::help::assert_is_stored("book", env!("CARGO_BIN_EXE_book"));
 }

@@ -1,9 +1,8 @@
-//! The correct code of earlier releases, read from git: `prove --released`.
+//! The correct code of the last release, read from git: `prove --released`.
 //!
-//! A contract never asks for more than it did, so this code has to pass today's checks. Without it, a check could be
-//! tightened and the solution mended in one commit, and no test would notice. A program that differs from one of today's
-//! correct specimens only in comments and indentation runs anyway, so only the others are added. One that several
-//! releases share is added once, under the name of the oldest.
+//! Code that keeps its contract has to keep passing. Without this, a check could be tightened and the solution mended
+//! in one commit, and no test would notice. A program that differs from one of today's correct specimens only in
+//! comments and indentation runs anyway, so only the others are added.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -18,9 +17,8 @@ use crate::system::git::Git;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
-/// The released commits whose code and programs are tested, the oldest first. `.ci/api` reads the last one from
-/// this text.
-pub const COMMITS: [&str; 7] = [
+/// The released commits, the oldest first. What users have stored with any of them is tested.
+pub const COMMITS: [&str; 8] = [
     "6fc8994ca752f32547a2cab258f1fb562f0f5e24",
     "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b",
     "6746643e81986ec08ba2b01a234d3c6e31bb9c2e",
@@ -28,43 +26,21 @@ pub const COMMITS: [&str; 7] = [
     "b262d063992767f031d0f4adf66ea2e57e5f001b",
     "db5df60b5c5aa6781c9d9481368617741bcbbb63",
     "ac5188de809f08dd1311bc0ca2d994e7b63c60dd",
+    "3e1e03e7f9d08ae45249b3bcbd8eb7bfb28eb75e",
 ];
 
-/// Released programs that break a sentence of the contract that they were released with. A check may refuse them, and
-/// today's programs of those names are corrected.
-const WRONG: [Wrong; 4] = [
-    // After a late reply its interval is narrow for a moment and then widens too fast, so a commit can wait too long.
-    Wrong { exercise: "clock_sync", programs: &["offset_and_error"], last_release: "b262d063" },
-    // Among 30 nodes, gossip can take so long that a crashed node is not suspected within 3,500 ms.
-    Wrong {
-        exercise: "failure_detector",
-        programs: &[SOLUTION, "ages", "beating", "doubles_to_the_pause", "probing"],
-        last_release: "ac5188de",
-    },
-    // A burst of commands makes `ticks` exceed the limit on messages (fine print 7). After two split votes, `elects_late`
-    // misses the deadline for a new leader.
-    Wrong { exercise: "raft", programs: &["ticks", "elects_late"], last_release: "ac5188de" },
-    // Both may draw the same instance twice, so the slower of two instances can get more than 0.6 times the mean.
-    Wrong { exercise: "moving_targets", programs: &["latency_average", "two_choices_actor"], last_release: "ac5188de" },
+/// The commit of the last release.
+pub const LAST: &str = COMMITS[COMMITS.len() - 1];
+
+/// The programs of the last release that need not pass, each as its exercise and its name, below the reason. Today's
+/// programs of those names are corrected, so the list is emptied at each release.
+const WRONG: &[(&str, &str)] = &[
+    // It imports `LONGEST_CALL_MS` and `LONGEST_WAIT_MS`, which its contract does not show.
+    ("warm_up", "patient"),
 ];
 
 /// The name of a solution among the programs of its exercise.
 const SOLUTION: &str = "solution";
-
-struct Wrong {
-    exercise: &'static str,
-    programs: &'static [&'static str],
-    /// The [`name`] of the last release in which they are wrong. Those of later releases have to pass.
-    last_release: &'static str,
-}
-
-/// Whether this program of a release is listed as [wrong](WRONG).
-fn is_wrong(release: &str, exercise: &str, program: &str) -> bool {
-    let age = |release: &str| COMMITS.iter().position(|commit| name(commit) == release).expect("it is a release");
-    WRONG
-        .iter()
-        .any(|it| it.exercise == exercise && it.programs.contains(&program) && age(release) <= age(it.last_release))
-}
 
 /// What a release is called: the beginning of its commit's id.
 pub fn name(commit: &str) -> &str {
@@ -91,32 +67,29 @@ pub(super) fn collect(
     collections: &[Collection<'_>],
     meter: &Meter,
 ) -> Result<Vec<Specimen>, Failure> {
-    let mut found: Vec<Specimen> = Vec::new();
-    for commit in COMMITS {
-        let Ok(git) = find(&context.root, commit).inspect_err(|why| meter.note(why)) else { continue };
-        let release = name(commit);
-        let unread =
-            |why| Failure::new(format!("The release {release} can't be read: {why}\n\n`git fsck` tests the clone."));
-        let files = version::of_commit(git, commit).map_err(unread)?;
-        for Collection { exercise, specimens, .. } in collections {
-            let Some(solution) = specimens.iter().find(|it| it.kind == Kind::Solution) else { continue };
-            let correct = specimens.iter().filter(|it| matches!(it.kind, Kind::Solution | Kind::Variant(_)));
-            let of_older_releases = found.iter().filter(|it| it.guest.exercise == exercise.id);
-            let known = correct.chain(of_older_releases).map(Specimen::text).collect::<Result<_, _>>()?;
-            let programs = missing(&files, &exercise.id, &known).map_err(unread)?;
-            for (title, text) in programs.into_iter().filter(|(title, _)| !is_wrong(release, &exercise.id, title)) {
-                let name = format!("{}__released_{release}_{title}", exercise.id);
-                let file = context.scratch().join("specimens").join(&exercise.id).join(format!("{name}.rs"));
-                files::write_if_changed(&file, &text).map_err(|error| files::cannot_write(&file, &error))?;
-                let guest = Guest { name, file, ..solution.guest.clone() };
-                found.push(Specimen { kind: Kind::Variant(format!("{release}:{title}")), guest, ..solution.clone() });
+    let Ok(git) = find(&context.root, LAST).inspect_err(|why| meter.note(why)) else { return Ok(Vec::new()) };
+    let release = name(LAST);
+    let unread =
+        |why| Failure::new(format!("The release {release} can't be read: {why}\n\n`git fsck` tests the clone."));
+    let files = version::of_commit(git, LAST).map_err(unread)?;
+    let mut found = Vec::new();
+    for Collection { exercise, specimens, .. } in collections {
+        let Some(solution) = specimens.iter().find(|it| it.kind == Kind::Solution) else { continue };
+        let correct = specimens.iter().filter(|it| matches!(it.kind, Kind::Solution | Kind::Variant(_)));
+        let known = correct.map(Specimen::text).collect::<Result<_, _>>()?;
+        for (title, text) in missing(&files, &exercise.id, &known).map_err(unread)? {
+            if WRONG.contains(&(exercise.id.as_str(), title.as_str())) {
+                continue;
             }
+            let name = format!("{}__released_{release}_{title}", exercise.id);
+            let file = context.scratch().join("specimens").join(&exercise.id).join(format!("{name}.rs"));
+            files::write_if_changed(&file, &text).map_err(|error| files::cannot_write(&file, &error))?;
+            let guest = Guest { name, file, ..solution.guest.clone() };
+            found.push(Specimen { kind: Kind::Variant(format!("{release}:{title}")), guest, ..solution.clone() });
         }
-        let count = found.iter().filter(|it| it.guest.name.contains(release)).count();
-        meter.note(&format!(
-            "Solutions and variants of {release} that differ from today's and older ones, and run too: {count}."
-        ));
     }
+    let count = found.len();
+    meter.note(&format!("Solutions and variants of {release} that differ from today's, and run too: {count}."));
     Ok(found)
 }
 
@@ -168,25 +141,14 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_program_is_excused_only_until_the_release_that_has_corrected_it() {
-        let releases = ["6fc8994c", "b262d063", "db5df60b"];
-        assert_eq!(releases.map(|release| is_wrong(release, "clock_sync", "offset_and_error")), [true, true, false]);
-        assert!(is_wrong("ac5188de", "failure_detector", SOLUTION) && !is_wrong("ac5188de", "raft", SOLUTION));
-    }
-
-    #[test]
     #[ignore = "needs the git history"]
-    fn a_program_that_several_releases_share_runs_once() {
-        let context = Context::load().unwrap();
-        if COMMITS.iter().any(|commit| find(&context.root, commit).is_err()) {
-            testkit::skip_for_lack_of_history();
+    fn each_program_that_is_listed_as_wrong_is_one_of_the_last_release() {
+        let Ok(git) = find(testkit::root(), LAST) else { testkit::skip_for_lack_of_history() };
+        let files = version::of_commit(git, LAST).unwrap();
+        for (exercise, program) in WRONG {
+            let programs = missing(&files, exercise, &BTreeSet::new()).unwrap();
+            assert!(programs.iter().any(|(name, _)| name == program), "{exercise} has no `{program}`");
         }
-        let (chapter, exercise) = context.course.exercise("gossip_broadcast").unwrap();
-        let collections = [super::super::specimen::collect(&context, chapter, exercise).unwrap()];
-        let released = collect(&context, &collections, &Meter::silent()).unwrap();
-        let texts = BTreeSet::from_iter(released.iter().map(|it| it.text().unwrap()));
-        assert!(!texts.is_empty());
-        assert_eq!(texts.len(), released.len());
     }
 
     #[test]

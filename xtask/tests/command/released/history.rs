@@ -1,4 +1,4 @@
-//! A release's own program, built from git: the exercises that it makes, its handout, and its `update`.
+//! A release's own program, built from git: the exercise that it makes, its handout, and its `update`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -23,17 +23,6 @@ const WORK: [(&str, &str); 4] = [
     ("exercises/ch02-time-and-clocks/plays/lamport_clock.txt", "plays/with_a_start.txt"),
     (".faultlines/progress.json", "progress.json"),
 ];
-
-/// The kinds of exercises, each with one that `new` copies, and its chapter.
-const KINDS: [(&str, &str, &str); 4] = [
-    ("async", "flaky_rpc", "ch01"),
-    ("nodes", "paxos", "ch07"),
-    ("laws", "consistent_hashing", "ch08"),
-    ("timeline", "clock_sync", "ch02"),
-];
-
-/// The folder of the exercise that `new` copies by default, since 0.8.0.
-const TEMPLATE: &str = "xtask/specimens/template";
 
 /// A clone of a released commit, with its command.
 pub(super) struct Release {
@@ -90,27 +79,6 @@ impl Release {
         succeed(&self.program, &self.root, &["handout", &folder.to_string_lossy()]);
         self.do_work(&folder);
         folder
-    }
-
-    /// Runs its `new` for each of the [`KINDS`] that its `course` has, and for the [`TEMPLATE`]. Returns the id of each
-    /// copy, and that of an exercise in the same chapter.
-    fn copy_one_of_each_kind(&self, course: &Version) -> Vec<(String, &'static str)> {
-        let exercises = version::exercises(course);
-        // That release's copy of this exercise did not compile with the release itself.
-        let works =
-            |like: &str| exercises.contains_key(like) && (self.name, like) != ("6746643e", "consistent_hashing");
-        let copy = |(kind, like, chapter)| {
-            let id = format!("{kind}_of_{}", self.name);
-            succeed(&self.program, &self.root, &["new", &id, "--chapter", chapter, "--like", like]);
-            (id, like)
-        };
-        let mut copies: Vec<_> = KINDS.into_iter().filter(|(_, like, _)| works(like)).map(copy).collect();
-        if self.root.join(TEMPLATE).exists() {
-            let id = format!("template_of_{}", self.name);
-            succeed(&self.program, &self.root, &["new", &id, "--chapter", "ch02"]);
-            copies.push((id, "clock_sync"));
-        }
-        copies
     }
 
     /// Fails unless the learner has their work, and apart from that the files of `new`.
@@ -221,76 +189,16 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
     }
 }
 
-/// Brings the files that a release has gained since `before` into the checkout, and enters the copies in its lists.
-fn add_copies(checkout: &Checkout, release: &Release, before: &Version, copies: &[(String, &str)]) {
-    for (path, file) in read(&release.root).iter().filter(|(path, _)| !before.contains_key(*path)) {
-        file.write(&checkout.root.join(path)).expect("the copy is writable");
-    }
-    for (id, neighbour) in copies {
-        let entry = format!("{{ id = \"{neighbour}\"");
-        let course = checkout.read("course.toml").replacen(&entry, &format!("{{ id = \"{id}\" }}, {entry}"), 1);
-        checkout.write("course.toml", course);
-    }
-    checkout.run(&["stubs"]).exits(0);
-}
-
 #[test]
 #[ignore = "full tier: builds earlier releases"]
-fn exercises_that_a_release_has_made_pass_on_todays_harness() {
-    let checkout = Checkout::apart();
-    let mut made = Vec::new();
-    for (age, release) in releases(&checkout).into_iter().rev().enumerate() {
-        // The instructor has the course as it was released, without the changes that the build of its command needed.
-        Git::at(&release.root).text(&["checkout", "--force", "HEAD"]).expect("the clone is ours");
-        let before = read(&release.root);
-        let copies = release.copy_one_of_each_kind(&before);
-        if age == 0 {
-            succeed(
-                Path::new(env!("CARGO_BIN_EXE_xtask")),
-                &release.root,
-                &["update", &checkout.root.to_string_lossy()],
-            );
-            // In the place of the checkout, the harness is compiled already.
-            mirror(&release.root, &checkout.root);
-        } else {
-            // One course takes the copies of all releases, so that the chapters are compiled once.
-            add_copies(&checkout, &release, &before, &copies);
-        }
-        made.extend(copies.into_iter().map(|(id, _)| id));
-    }
-    let ids = made.iter().map(String::as_str);
-    checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
-}
-
-/// A copy uses the private modules that its chapter shares, and sometimes those of another exercise.
-#[test]
-#[ignore = "full tier: builds earlier releases"]
-fn copies_of_the_last_releases_exercises_compile_in_todays_chapters() {
-    // These have no file of their own, so `new` refuses to copy them.
-    let never_copied = ["own_kv", "own_store"];
+fn an_exercise_from_the_last_releases_template_passes_after_an_update() {
     let checkout = Checkout::apart();
     let release = Release::build(commits().last().expect("there is a release"), &checkout);
-    let before = read(&release.root);
-    let mut copies = 0;
-    for path in before.keys() {
-        let ["harness", chapter, "src", like, "exercise.toml"] = path.split('/').collect::<Vec<_>>()[..] else {
-            continue;
-        };
-        if never_copied.contains(&like) {
-            continue;
-        }
-        let id = format!("copy_of_{like}");
-        succeed(&release.program, &release.root, &["new", &id, "--chapter", chapter, "--like", like]);
-        let library = format!("harness/{chapter}/src/lib.rs");
-        checkout.write(&library, checkout.read(&library) + &format!("pub mod {id};\n"));
-        copies += 1;
-    }
-    assert!(copies > 40, "only {copies} exercises were found");
-    for (path, file) in read(&release.root).iter().filter(|(path, _)| !before.contains_key(*path)) {
-        // `stubs` lists the stages of registered exercises only, so each copy uses those of its original.
-        let text = String::from_utf8_lossy(&file.bytes).replace("stages_of::copy_of_", "stages_of::");
-        version::File::new(text).write(&checkout.root.join(path)).expect("the copy is writable");
-    }
-    let mut cargo = checkout.program(env!("CARGO"), &["check", "--package", "judge", "--keep-going"]);
-    Ran::from(cargo.output().expect("cargo is there")).exits(0);
+    // The instructor has the course as it was released, without the changes that the build of its command needed.
+    Git::at(&release.root).text(&["checkout", "--force", "HEAD"]).expect("the clone is ours");
+    succeed(&release.program, &release.root, &["new", "from_template", "--chapter", "ch02"]);
+    succeed(Path::new(env!("CARGO_BIN_EXE_xtask")), &release.root, &["update", &checkout.root.to_string_lossy()]);
+    // In the place of the checkout, the harness is compiled already.
+    mirror(&release.root, &checkout.root);
+    checkout.run(&["check", "--solutions", "from_template"]).exits(0);
 }

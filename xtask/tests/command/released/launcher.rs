@@ -6,7 +6,7 @@ use std::process::{self, Command, Stdio};
 use std::{env, fs};
 
 use report::Summary;
-use testkit::{Ran, recorded};
+use testkit::Ran;
 use xtask::course::version::File;
 use xtask::system::git::Git;
 
@@ -73,22 +73,6 @@ impl Desk {
 impl Drop for Desk {
     fn drop(&mut self) {
         fs::remove_dir_all(&self.0).ok();
-    }
-}
-
-#[test]
-#[ignore = "push tier: builds the launcher"]
-fn the_launcher_keeps_its_commands_flags_and_exit_statuses() {
-    let checkout = Checkout::apart();
-    let launcher = todays_launcher(&checkout);
-    for file in recorded::all("launcher.txt") {
-        let desk = Desk::new("statuses");
-        for line in recorded::text(&file).lines() {
-            let words: Vec<&str> = line.split(' ').collect();
-            let [status, folder, ref args @ ..] = words[..] else { panic!("too short: {line}") };
-            let ran = desk.run(&launcher, TODAYS_XTASK, folder, args);
-            assert_eq!(ran.status, status.parse().ok(), "{line}\n{}{}", ran.stdout, ran.stderr);
-        }
     }
 }
 

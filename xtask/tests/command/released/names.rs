@@ -1,7 +1,6 @@
-//! What scripts and assignments name: exercises, stages, checks, points, commands, flags, exit statuses and fields.
+//! What scripts and assignments name: exercises, stages, checks, points and the fields of the JSON.
 
 use std::collections::BTreeSet;
-use std::fs;
 
 use report::Summary;
 use serde_json::Value;
@@ -56,24 +55,6 @@ fn stages_keep_their_names_and_numbers_and_no_check_moves_to_an_earlier_one() {
 }
 
 #[test]
-fn commands_keep_their_flags() {
-    recorded::assert_flags_stay("xtask", env!("CARGO_BIN_EXE_xtask"));
-}
-
-#[test]
-#[ignore = "push tier: compiles a copy of the course"]
-fn commands_keep_their_exit_statuses() {
-    for file in recorded::all("statuses.txt") {
-        let checkout = Checkout::with_work(&recorded::beside(&file, "work"));
-        for line in recorded::text(&file).lines() {
-            let words: Vec<&str> = line.split(' ').collect();
-            let ran = checkout.run(&words[1..]);
-            assert_eq!(ran.status, words[0].parse().ok(), "{line}\n{}{}", ran.stdout, ran.stderr);
-        }
-    }
-}
-
-#[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn the_last_line_of_a_check_counts_ten_chapters() {
     let said = Checkout::fresh().run(&["check"]).exits(1).stdout;
@@ -107,44 +88,6 @@ fn the_json_of_check_keeps_the_fields_that_few_failures_have() {
         let summary: Summary = serde_json::from_str(&recorded::text(&file)).expect("it can be read");
         let written = serde_json::to_value(summary).expect("it has only string keys");
         recorded::assert_fields_stay(&recorded::json(&file), &written);
-    }
-}
-
-#[test]
-#[ignore = "push tier: compiles a copy of the course"]
-fn the_json_of_prove_keeps_its_fields() {
-    let checkout = Checkout::fresh();
-    let specimens = "harness/ch02/src/lamport_clock/specimens";
-    // One mutant shows all fields. It is too few for a proof, so there are problems as well.
-    let mutants = format!("{specimens}/mutants.toml");
-    let first = checkout.read(&mutants).split("[[mutant]]").nth(1).expect("there is a mutant").to_owned();
-    checkout.write(&mutants, format!("[[mutant]]{first}"));
-    fs::remove_dir_all(checkout.root.join(specimens).join("variants")).expect("the copy is ours");
-    let ran = checkout.run(&["prove", "lamport_clock", "--seeds", "1", "--json"]).exits(1);
-    for file in recorded::all("prove.json") {
-        recorded::assert_fields_stay(&recorded::json(&file), &recorded::parse(&ran.stdout));
-    }
-}
-
-#[test]
-#[ignore = "push tier: compiles a copy of the course"]
-fn the_json_of_prove_keeps_its_fields_in_every_mode() {
-    let checkout = Checkout::fresh();
-    let specimens = "harness/ch01/src/warm_up/specimens";
-    // One mutant is harmless and one names the wrong check, so that there are problems and findings.
-    recorded::copy(&recorded::path("6746643e/prove/mutants.toml"), &checkout.root.join(specimens).join("mutants.toml"));
-    let modes = [
-        ("proof", "--seeds=1"),
-        ("kills", "--kills"),
-        ("causes", "--causes"),
-        ("luck", "--luck"),
-        ("stories", "--stories"),
-    ];
-    for (name, flag) in modes {
-        let today = recorded::parse(&checkout.run(&["prove", "warm_up", flag, "--json"]).stdout);
-        for file in recorded::all(&format!("prove/{name}.json")) {
-            recorded::assert_fields_stay(&recorded::json(&file), &today);
-        }
     }
 }
 

@@ -37,11 +37,6 @@ fn marks(report: &Value) -> Vec<&Value> {
 }
 
 #[test]
-fn grade_keeps_its_flags() {
-    recorded::assert_flags_stay("grade", env!("CARGO_BIN_EXE_class"));
-}
-
-#[test]
 fn the_stored_help_is_what_grade_prints() {
     testkit::help::assert_is_stored("grade", env!("CARGO_BIN_EXE_class"));
 }

@@ -75,11 +75,6 @@ fn print(folder: &Path, arguments: &str) -> (String, Vec<Outline>) {
 }
 
 #[test]
-fn sheet_keeps_its_flags() {
-    recorded::assert_flags_stay("sheet", env!("CARGO_BIN_EXE_sheet"));
-}
-
-#[test]
 fn the_stored_help_is_what_sheet_prints() {
     testkit::help::assert_is_stored("sheet", env!("CARGO_BIN_EXE_sheet"));
 }

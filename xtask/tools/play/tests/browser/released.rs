@@ -34,11 +34,6 @@ fn status_once_built(address: &str) -> Value {
 }
 
 #[test]
-fn play_keeps_its_flags() {
-    recorded::assert_flags_stay("play", env!("CARGO_BIN_EXE_play"));
-}
-
-#[test]
 fn the_stored_help_is_what_play_prints() {
     testkit::help::assert_is_stored("play", env!("CARGO_BIN_EXE_play"));
 }

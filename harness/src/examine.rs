@@ -187,8 +187,8 @@ impl BoundPromise {
 
     /// The failure in the run that has a token's seed and index, whatever its digest is.
     ///
-    /// An old token has a hash of the schedule's text. If that does not match, a fault may only have been reworded, or
-    /// the schedule may be a different one. In the second case the token selects an arbitrary subset of its entries, on
+    /// The oldest tokens have a hash of the schedule's text, which never matches. So the schedule may be the same, or
+    /// it may be a different one. In the second case the token selects an arbitrary subset of its entries, on
     /// which even correct code may fail. So the subset counts only if the whole schedule fails too.
     fn failure_by_numbers(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Option<Finding> {
         let part = self.with_current_digest(token);

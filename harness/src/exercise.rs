@@ -6,7 +6,7 @@
 //! From the bottom up:
 //!
 //! - `bound_promise`: the searches of a promise, and the runs that `crate::promise` generates for it.
-//! - `check` and `node_check`: the builder of a check; `claims`: its state for tables of earlier versions.
+//! - `check` and `node_check`: the builder of a check.
 //! - [`table`]: how an exercise lists its checks.
 //! - [`node_table`]: the table of an exercise with nodes.
 //! - [`value_table`]: the same for plain functions; `values`: their runs.
@@ -17,7 +17,6 @@
 mod assemble;
 pub(crate) mod bound_promise;
 pub(crate) mod check;
-pub(crate) mod claims;
 mod definition;
 pub(crate) mod first_difference;
 mod node_check;
@@ -35,9 +34,3 @@ pub use crate::promise::scenario::{Cases, Draw, Scenario, Usual};
 pub use crate::promise::world::World;
 pub use bound_promise::BoundPromise;
 pub use definition::{Exercise, Figure, Named};
-pub use values::PropertyTest;
-
-#[doc(hidden)]
-pub use crate::compat::names::{Ask, Check, Judge, Law, Spec};
-#[doc(hidden)]
-pub use crate::compat::promise::Promise;

@@ -40,7 +40,6 @@ pub mod async_run;
 mod audit;
 mod built;
 mod chapter;
-mod compat;
 pub mod costs;
 mod examine;
 pub mod exercise;
@@ -66,8 +65,6 @@ pub mod stories;
 pub mod tell;
 mod virtual_time;
 
-#[doc(hidden)]
-pub use compat::stage;
 #[doc(hidden)]
 pub use sim::show_memory_of;
 pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn, testing};

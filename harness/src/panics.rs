@@ -22,9 +22,6 @@ use sim::Trace;
 use sim::invariant::BrokenInvariant;
 use tokio::time::Instant;
 
-#[doc(hidden)]
-pub use crate::compat::names::Gone;
-
 thread_local! {
     /// When the async run on this thread began. `None` outside of a run, and after its first panic.
     pub(crate) static BEGAN: Cell<Option<Instant>> = const { Cell::new(None) };

@@ -17,9 +17,6 @@ use crate::processes::{
 };
 use crate::serve::Service;
 
-#[doc(hidden)]
-pub use crate::compat::names::{Door, Sight, Sighting};
-
 /// Everything needed to run an exercise as a real cluster. It is empty for an exercise without nodes.
 #[derive(Default)]
 pub struct RealRunSpec {

@@ -22,9 +22,6 @@ use sim::remote::Spawner;
 
 use crate::panics::{self, Panic, WorkerGone};
 
-#[doc(hidden)]
-pub use crate::compat::names::{hear, heard, start_from};
-
 /// How long an answer may be, in bytes.
 pub const MAX_ANSWER_BYTES: usize = 16 << 20;
 

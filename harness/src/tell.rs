@@ -31,9 +31,6 @@ mod title;
 
 pub use mentions::first_node_named_in;
 
-#[doc(hidden)]
-pub use crate::compat::names::Told;
-
 /// Where a finding was made.
 pub struct Context<'a> {
     /// The chapter's id.

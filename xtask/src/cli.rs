@@ -173,7 +173,7 @@ pub struct SyllabusArgs {
     #[arg(value_name = "NAME")]
     pub name: Option<String>,
     /// Start at this week or step; unfinished earlier work moves to the end
-    #[arg(long, visible_alias = "step", value_name = "N", requires = "name")]
+    #[arg(long, value_name = "N", requires = "name")]
     pub week: Option<u32>,
     /// Leave your syllabus and follow the whole course, keeping your work and points
     #[arg(long, conflicts_with = "name")]
@@ -365,7 +365,7 @@ pub struct HandoutArgs {
     #[arg(long, value_name = "NAME")]
     pub syllabus: Option<String>,
     /// The week of the syllabus that students start at
-    #[arg(long, visible_alias = "step", value_name = "N", requires = "syllabus")]
+    #[arg(long, value_name = "N", requires = "syllabus")]
     pub week: Option<u32>,
 }
 
@@ -411,7 +411,7 @@ pub struct ProveArgs {
     /// Run only a fixed sample of the mutants: those used in the lesson, plus one per check
     #[arg(long, conflicts_with_all = ["causes", "deep", "kills", "seeded"])]
     pub sample: bool,
-    /// Also require the solutions and variants from earlier releases to pass (they are read from git)
+    /// Also require the solutions and variants of the last release to pass (they are read from git)
     #[arg(long)]
     pub released: bool,
     /// Skip the proof and show which scenarios catch each mutant, and which provide evidence that no other scenario

@@ -21,7 +21,7 @@ const EXPORTED: [(&str, &str); 5] = [
 ];
 
 /// The modules of the root that are in no layer.
-const OUTSIDE_LAYERS: [&str; 2] = ["cli", "compat"];
+const OUTSIDE_LAYERS: [&str; 1] = ["cli"];
 
 /// The `mod.rs` of a folder, such as `course`, or a module in it, such as `course::stub`.
 struct Module {
@@ -116,7 +116,7 @@ fn read_modules() -> BTreeMap<String, (usize, Vec<String>)> {
 /// The module that a path leads into; `None` if that is in no layer.
 ///
 /// # Panics
-/// If the path is one of the flat ones that `compat` keeps for other crates.
+/// If the path does not begin with a folder.
 fn module_of(path: &str, names: &BTreeSet<String>) -> Option<String> {
     let words: Vec<&str> = path.split("::").take(2).collect();
     if OUTSIDE_LAYERS.contains(&words[0]) {

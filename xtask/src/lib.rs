@@ -33,8 +33,6 @@ macro_rules! eprintln {
 pub mod author;
 pub mod build;
 pub mod cli;
-#[doc(hidden)]
-mod compat;
 pub mod course;
 pub mod dispatch;
 pub mod instructor;
@@ -47,8 +45,6 @@ pub mod show;
 pub mod supervise;
 pub mod system;
 
-#[doc(hidden)]
-pub use compat::*;
 pub use course::Course;
 pub use course::context::Context;
 pub use system::failure::{Exit, Failure};

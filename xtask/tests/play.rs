@@ -85,7 +85,6 @@ fn only_exercises_with_nodes_and_their_tokens_can_be_played() {
 #[test]
 fn a_play_is_kept_once_and_beside_what_is_there() {
     let context = Context { root: folder("kept"), ..context() };
-    xtask::system::files::write_text(&context.root.join("harness/ch07/src/raft/playground.rs"), "").unwrap();
     let tokens = ["raft/a_term_has_one_leader@=P1U0", "raft/a_term_has_one_leader@=P1U1"];
     let keep = |token: &str| {
         kept_plays::keep(&context, &Source::Exercises, &Answer { token: token.to_owned(), ..Answer::default() })

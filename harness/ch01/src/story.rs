@@ -43,8 +43,7 @@ pub(crate) fn debug(value: &impl fmt::Debug) -> String {
     format!("{value:?}").replace(&u64::MAX.to_string(), "u64::MAX")
 }
 
-/// A number in the text of an entry. The alternate form, `{:#}`, is for stories. The plain form has all digits, because
-/// the digests in released tokens are made of it.
+/// A number in the text of an entry. The alternate form, `{:#}`, is for stories. The plain form has all digits.
 pub(crate) fn number_for(out: &fmt::Formatter<'_>, value: u64) -> String {
     if out.alternate() { number(value) } else { value.to_string() }
 }

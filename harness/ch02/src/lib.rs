@@ -7,7 +7,6 @@
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
-mod compat;
 #[cfg(any(feature = "lamport_clock", feature = "vector_clock"))]
 mod small;
 mod traffic;

@@ -25,10 +25,6 @@ use rand::seq::SliceRandom;
 use serde::{Deserialize, Serialize};
 use sim::{EventId, Lane, Protocol, Random};
 
-#[allow(unused_imports)]
-pub(crate) use crate::compat::entries::{crash, restart};
-#[allow(unused_imports)]
-pub(crate) use crate::compat::traffic::{n, wrong_order};
 pub(crate) use entries::Entry;
 pub(crate) use mixed::*;
 pub(crate) use schedules::*;
@@ -161,8 +157,7 @@ impl<R: fmt::Display> fmt::Display for Ask<R> {
     }
 }
 
-/// A request as a failure report lists it. Its `Display` says "must", which reads like the rule that was broken, but
-/// released tokens have a digest of that text.
+/// A request as a failure report lists it. Its `Display` says "must", which reads like the rule that was broken.
 pub(crate) fn reworded<R: fmt::Display>(request: &Ask<R>) -> Option<String> {
     match request {
         Ask::Happen | Ask::HappenAs(_) => None,
@@ -173,7 +168,7 @@ pub(crate) fn reworded<R: fmt::Display>(request: &Ask<R>) -> Option<String> {
     }
 }
 
-/// A question, to follow the name of its node: "is asked to sort …". Its `Display` is in released tokens too.
+/// A question, to follow the name of its node: "is asked to sort …".
 fn question_in_words(question: &impl fmt::Display) -> String {
     question.to_string().replacen("must ", "is asked to ", 1)
 }

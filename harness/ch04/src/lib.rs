@@ -4,7 +4,6 @@
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
-mod compat;
 mod never;
 mod traffic;
 

@@ -6,7 +6,6 @@
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
-mod compat;
 mod joins;
 mod luck;
 mod remote;

@@ -5,8 +5,6 @@
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
-mod compat;
-
 // exercises: begin (`cargo xtask stubs` writes this list)
 #[cfg(feature = "byzantine_broadcast")]
 pub mod byzantine_broadcast;

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use explore::{Plan, Quantity, SearchEngine};
 
 use super::bound_promise::Search;
-use super::claims::Claims;
 use super::triggered_runs::TriggeredRunsBuilder;
 use crate::processes::deadline::Deadline;
 use crate::promise::numbering::{Depth, Row, Runs};
@@ -27,7 +26,6 @@ pub struct Check<W: World> {
     /// The scenarios and searches for other promises, by their names.
     pub(super) others: Vec<(&'static str, Tests<W>)>,
     pub(super) released: Released,
-    pub(crate) claims: Claims,
     /// The rule, or the part of it, that holds under any faults.
     pub(crate) invariant: Option<DynRule<W::Seen>>,
     /// The liveness rule for runs that a person steers, and the deadline at which it applies.
@@ -72,7 +70,6 @@ pub fn check<W: World>(name: &'static str, needs: &'static [&'static str]) -> Ch
         own: Tests::new(),
         others: Vec::new(),
         released: Released::default(),
-        claims: Claims::default(),
         invariant: None,
         deadline: None,
         lowerable: ALWAYS_LOWERABLE.to_vec(),
@@ -129,7 +126,7 @@ impl<W: World> Check<W> {
             needs: self.needs,
             scenarios: self.own.scenarios,
             extremes: self.own.extremes,
-            released: self.claims.or(self.name, self.released),
+            released: self.released,
             lowerable: self.lowerable,
         }
     }
@@ -151,26 +148,26 @@ impl<W: World> Check<W> {
     pub fn random(
         self,
         name: &'static str,
-        runs: impl Into<Runs>,
+        runs: Runs,
         draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
-        self.scenario(name, Depth::Random, runs.into(), Box::new(draw))
+        self.scenario(name, Depth::Random, runs, Box::new(draw))
     }
 
     /// Adds a scenario that is written out, or has little that is random.
     pub fn scripted(
         self,
         name: &'static str,
-        runs: impl Into<Runs>,
+        runs: Runs,
         draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
-        self.scenario(name, Depth::Scripted, runs.into(), Box::new(draw))
+        self.scenario(name, Depth::Scripted, runs, Box::new(draw))
     }
 
-    pub(crate) fn scenario(mut self, name: &'static str, depth: Depth, runs: Runs, draw: Box<Generator<W>>) -> Self {
+    fn scenario(mut self, name: &'static str, depth: Depth, runs: Runs, draw: Box<Generator<W>>) -> Self {
         let has_rule = self.rule.is_some() || !self.others.is_empty();
         assert!(has_rule, "`{}` has no rule, so `testing` must name a promise before its scenarios", self.name);
-        let row = Row { name, depth, check: self.name, runs: self.claims.count(name, runs) };
+        let row = Row { name, depth, check: self.name, runs: runs.0 };
         self.current().1.scenarios.push((row, draw));
         self
     }
@@ -209,9 +206,7 @@ impl<W: World> Check<W> {
     ) -> Self {
         let check = self.name;
         let (promise, tests) = self.current();
-        let first = tests.extremes.len();
         tests.extremes.extend(scenarios(promise).into_iter().map(|scenario| Scenario { check, ..scenario }));
-        self.claims.added_extremes(first);
         self
     }
 
@@ -220,7 +215,6 @@ impl<W: World> Check<W> {
     pub fn search(mut self, name: &'static str, engine: impl SearchEngine) -> Self {
         let search = Search { name, check: self.name, engine: Box::new(engine) };
         self.current().1.searches.push(search);
-        self.claims.added_search();
         self
     }
 }

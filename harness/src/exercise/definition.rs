@@ -155,12 +155,9 @@ impl Exercise {
     }
 }
 
-/// No scenario is lost under a wrong name, and no check is empty.
+/// No check is empty.
 fn assert_all_count(checks: &[BoundPromise]) {
     let counted: Vec<&str> = checks.iter().flat_map(BoundPromise::counts_for).collect();
-    for name in &counted {
-        assert!(checks.iter().any(|check| check.name == *name), "a scenario is under `{name}`, which is no check");
-    }
     for BoundPromise { name, .. } in checks {
         assert!(counted.contains(name), "no scenario counts for `{name}`");
     }

@@ -155,7 +155,6 @@ impl<X: Workload> Check<Clients<X>> {
         let is_exempt =
             |item: &_| matches!(item, EntryOrTrigger::Entry(entry) if triggered::is_inside_a_handler(entry));
         tests.triggered.push(TriggeredRunsBuilder::new(check, scenarios, processes::play, is_exempt));
-        self.claims.added_triggered();
         self
     }
 

@@ -81,9 +81,5 @@
 
 pub use super::assemble::schedules;
 pub use super::check::{Check, check, dyn_promise, promise, with_released_runs};
-#[doc(hidden)]
-pub use crate::compat::names::Spec;
-#[doc(hidden)]
-pub use crate::compat::table::{ValueSpec, gathered, property, when};
 pub use crate::promise::numbering::{Runs, runs};
 pub use crate::promise::world::{DynRule, Rule};

@@ -46,10 +46,6 @@ impl<const REWORDED: bool> World for Toy<REWORDED> {
         Played::ended(Some(self.0(&lost)), None, None, Trace::default(), Evidence::default())
     }
 
-    fn digest(&self, plan: &Plan<(), Self::Entry>) -> u32 {
-        plan.digest()
-    }
-
     /// Two more runs for `survives`, which come last. They are the `+ 2` in the counts below, or `+ 100` in a deep
     /// check.
     fn scenarios(&self) -> Vec<Scenario<(), Self::Entry>> {
@@ -57,34 +53,40 @@ impl<const REWORDED: bool> World for Toy<REWORDED> {
     }
 }
 
-/// Runs an exercise with one promise and five schedules, which lose the messages 0 to 9, 10 to 19, and so on.
-fn run<const REWORDED: bool>(code: fn(&[u64]) -> bool, ask: CheckTask) -> CheckReport {
-    let promise = Promise {
-        name: "survives",
-        schedules: 5,
-        needs: &[],
-        draw: |draw| ten_losses(10 * draw.index),
-        judge: |survives: &bool, _| if *survives { Ok(()) } else { Err(Violation::new("it fails", "", "")) },
-    };
-    let exercise = Exercise::in_world("ch01", "toy", Toy::<REWORDED>(code), vec![promise]);
-    exercise.checks[0].run_and_report(&exercise, &ask, Medium::default(), &mut |_| {})
+/// An exercise with one promise and five schedules, which lose the messages 0 to 9, 10 to 19, and so on.
+fn toy<const REWORDED: bool>(code: fn(&[u64]) -> bool) -> Exercise {
+    let rule: Rule<bool> = |survives, _| if *survives { Ok(()) } else { Err(Violation::new("it fails", "", "")) };
+    let promise = table::promise("survives", rule, &[]);
+    let table = vec![promise.random("losses", table::runs(5), |draw| ten_losses(10 * draw.index))];
+    Exercise::from_table("ch01", "toy", Toy::<REWORDED>(code), table)
 }
 
-/// Code that fails in the runs with the indices 1 and 3.
+fn run<const REWORDED: bool>(code: fn(&[u64]) -> bool, task: CheckTask) -> CheckReport {
+    let exercise = toy::<REWORDED>(code);
+    exercise.checks[0].run_and_report(&exercise, &task, Medium::default(), &mut |_| {})
+}
+
+/// The index of the [`toy`]'s run with this number.
+fn index_of(number: u64) -> u64 {
+    toy::<false>(|_| true).checks[0].generated()[0].indices.start + number
+}
+
+/// Code that fails in the runs with the numbers 1 and 3.
 fn needs_12_and_34(lost: &[u64]) -> bool {
     !lost.contains(&12) && !lost.contains(&34)
 }
 
-/// A token with seed 7 for the run with this index, shrunk to the entry at this position.
-fn token(index: u64, position: usize, digest: u32) -> Token {
+/// A token with seed 7 for the run with this number, shrunk to the entry at this position.
+fn token(number: u64, position: usize, digest: u32) -> Token {
+    let index = index_of(number);
     let schedule =
         RunId::Drawn { seed: 7, index, crashes: Vec::new(), kept: Some(vec![position]), digest, lowered: Vec::new() };
     Token { exercise: "toy".into(), check: "survives".into(), schedule }
 }
 
-/// The token for the loss of message 34. As in old versions, its digest is a hash of the schedule's text.
-fn token_of_words() -> Token {
-    token(3, 4, explore::token::digest(&ten_losses::<false>(30)))
+/// The token for the loss of message 34, with a digest that fits no schedule.
+fn old_token() -> Token {
+    token(3, 4, 0)
 }
 
 fn steps(reported: &CheckReport) -> &[String] {
@@ -100,19 +102,16 @@ fn a_token_outlives_a_reworded_fault() {
 }
 
 #[test]
-fn a_token_with_a_digest_of_words_shows_its_run_before_and_after_a_rewording() {
-    let before = run::<false>(needs_12_and_34, CheckTask::Replay(token_of_words()));
-    assert_eq!(steps(&before), ["message 34 is lost"]);
-    assert_eq!(before.note, None);
-    let after = run::<true>(needs_12_and_34, CheckTask::Replay(token_of_words()));
-    assert_eq!(steps(&after), ["message 34 is dropped"]);
-    assert!(after.note.unwrap().starts_with(OLD_TOKEN));
+fn a_token_with_another_digest_shows_its_run_with_a_note() {
+    let reported = run::<true>(needs_12_and_34, CheckTask::Replay(old_token()));
+    assert_eq!(steps(&reported), ["message 34 is dropped"]);
+    assert!(reported.note.unwrap().starts_with(OLD_TOKEN));
 }
 
 #[test]
 fn a_kept_token_outlives_a_reworded_fault() {
-    assert_eq!(steps(&run::<true>(needs_12_and_34, CheckTask::Witness(token_of_words()))), ["message 34 is dropped"]);
-    assert!(run::<true>(|_| true, CheckTask::Witness(token_of_words())).result.holds());
+    assert_eq!(steps(&run::<true>(needs_12_and_34, CheckTask::Witness(old_token()))), ["message 34 is dropped"]);
+    assert!(run::<true>(|_| true, CheckTask::Witness(old_token())).result.holds());
 }
 
 #[test]
@@ -121,7 +120,7 @@ fn a_token_whose_run_is_gone_runs_its_check_with_its_seed_and_says_so() {
     for gone in [token(2, 4, 0), token(3, 99, 0)] {
         let reported = run::<false>(needs_12_and_34, CheckTask::Replay(gone));
         assert_eq!(steps(&reported), ["message 12 is lost"]);
-        assert!(reported.result.replay.unwrap().starts_with("toy/survives@7.1.2."));
+        assert!(reported.result.replay.unwrap().starts_with(&format!("toy/survives@7.{}.2.", index_of(1))));
         assert!(reported.note.unwrap().ends_with("with seed 7."));
     }
     let searched = run::<false>(needs_12_and_34, CheckTask::Replay("toy/survives@=0q1".parse().unwrap()));
@@ -151,35 +150,12 @@ fn a_deep_check_has_more_runs_of_each_generator() {
     assert_eq!(run::<false>(|lost| !lost.contains(&9_999), deep()).result.schedules, 250 + 100);
 }
 
-/// An exercise with a table in the old style, in which scenarios claim indices. `survives` (check 0) has six numbered
-/// runs. `under` makes the last two, and the extreme scenario, count for `survives_more` (check 1).
-fn tabled(code: fn(&[u64]) -> bool) -> Exercise {
-    let rule: Rule<bool> = |survives, evidence| {
-        evidence.count("a loss");
-        if *survives { Ok(()) } else { Err(Violation::new("it fails", "", "")) }
-    };
-    let table = vec![
-        table::promise("survives", rule, &["a loss"])
-            .numbered(6)
-            .scripted("first", [0], |_| ten_losses(0))
-            .random("even", table::when(|index| index < 4 && index % 2 == 0), |draw| ten_losses(100 * draw.index))
-            .random("odd", 0..4, |draw| ten_losses(1_000 * draw.index))
-            .scripted("new", table::runs(1), |_| ten_losses(50))
-            .random("later", 4..6, |draw| ten_losses(10_000 * draw.index))
-            .under("survives_more")
-            .extreme("longest", 1, |_, _| ten_losses(777))
-            .under("survives_more"),
-        table::gathered("survives_more", &["a loss"]),
-    ];
-    Exercise::from_table("ch01", "toy", Toy::<false>(code), table)
-}
-
 fn examined(exercise: &Exercise, check: usize, deep: bool) -> report::CheckResult {
     exercise.checks[check].run(exercise, &CheckTask::Examine(Options { deep, ..Options::default() }), &mut |_| {})
 }
 
 #[test]
-fn a_scenario_under_another_check_fails_that_one_and_keeps_its_token() {
+fn a_scenario_of_another_check_fails_that_one_and_keeps_its_token() {
     // The first index of the scenario `longest`, 33,000,000, follows from the hash of its name.
     for (code, index) in
         [((|lost| !lost.contains(&50_003)) as fn(&[u64]) -> bool, 5), (|lost| !lost.contains(&777), 33_000_000)]
@@ -196,7 +172,7 @@ fn a_scenario_under_another_check_fails_that_one_and_keeps_its_token() {
 }
 
 #[test]
-fn numbered_runs_go_to_the_first_scenario_that_fits_and_all_others_to_the_last() {
+fn released_indices_go_to_the_scenarios_that_the_file_names() {
     let exercise = tabled(|_| true);
     let digests = [0, 1, 2, 3, 4, 299].map(|index| exercise.checks[0].digest(1, index));
     assert_eq!(digests, [0, 1_000, 200, 3_000, 40_000, 2_990_000].map(|first| ten_losses::<false>(first).digest()));
@@ -221,9 +197,8 @@ fn a_deep_check_shares_its_further_runs_among_the_random_scenarios() {
 #[test]
 fn a_deep_check_repeats_scripted_scenarios_if_no_random_one_has_runs() {
     let promise = table::promise("survives", |_, _| Ok(()), &[])
-        .numbered(2)
-        .scripted("first", 0..2, |_| ten_losses(0))
-        .random("beyond", 2.., |_| ten_losses(10));
+        .scripted("first", table::runs(2), |_| ten_losses(0))
+        .random("beyond", table::runs(0), |_| ten_losses(10));
     let exercise = Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![promise]);
     assert_eq!(examined(&exercise, 0, true).schedules, 100 + 100);
 }
@@ -250,9 +225,14 @@ fn a_check_that_lacks_evidence_makes_further_random_runs_up_to_a_limit() {
     assert_eq!(examined_with(false, |lost| lost[0] == 50), (CheckStatus::Undecided, 5));
 }
 
-/// The exercise of [`tabled`] in the current style: each check lists its scenarios, and the text of a
-/// `released_runs.txt` gives them their old indices.
-fn listed_by_check(code: fn(&[u64]) -> bool, later_runs: u64) -> Exercise {
+/// An exercise whose `released_runs.txt` gives `survives` (check 0) six runs. The last two, and the extreme scenario,
+/// count for `survives_more` (check 1).
+fn tabled(code: fn(&[u64]) -> bool) -> Exercise {
+    with_later_runs(code, 2)
+}
+
+/// The same, with this many runs of the scenario `later`.
+fn with_later_runs(code: fn(&[u64]) -> bool, later_runs: u64) -> Exercise {
     const RELEASED: &str = "promise survives runs 6 cycle 4..5
   scenario first step 0 indices 0
   scenario even step 0 indices 2
@@ -277,18 +257,9 @@ fn listed_by_check(code: fn(&[u64]) -> bool, later_runs: u64) -> Exercise {
 }
 
 #[test]
-fn a_table_with_released_runs_gives_the_results_and_tokens_of_one_that_claims_indices() {
-    let codes: [fn(&[u64]) -> bool; 4] =
-        [|_| true, |lost| !lost.contains(&3_001), |lost| !lost.contains(&50_003), |lost| !lost.contains(&777)];
-    for (code, check) in codes.into_iter().flat_map(|code| [(code, 0), (code, 1)]) {
-        assert_eq!(examined(&listed_by_check(code, 2), check, false), examined(&tabled(code), check, false));
-    }
-}
-
-#[test]
 fn a_released_scenario_may_get_more_or_fewer_runs_and_keeps_its_tokens() {
     for runs in [0, 1, 5] {
-        let exercise = listed_by_check(|lost| lost[0] % 10 == 0 || lost[0] == 777, runs);
+        let exercise = with_later_runs(|lost| lost[0] % 10 == 0 || lost[0] == 777, runs);
         assert_eq!(exercise.checks[1].probe(&exercise, 1, &mut |_| {})[0].runs, Some(runs));
         assert_eq!(exercise.checks[0].digest(1, 5), ten_losses::<false>(50_000).digest());
     }
@@ -341,35 +312,27 @@ fn a_token_of_a_check_without_runs_of_its_own_runs_that_check() {
     assert!(reported.result.holds() && reported.note.unwrap().starts_with(OLD_TOKEN));
 }
 
-#[test]
-fn a_scenario_can_not_get_lost_under_a_wrong_name() {
-    crate::panics::assert_panics("a scenario is under `nowhere`, which is no check", || {
-        let lost = table::promise("survives", |_, _| Ok(()), &[]).scripted("one", table::runs(1), |_| ten_losses(0));
-        Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![lost.under("nowhere")]);
-    });
-}
-
-/// An exercise that tests a plain function with generated numbers. `is_kept` has four numbered cases. The last of them
-/// counts for `large_ones_are_kept`, as do the new large ones.
+/// An exercise that tests a plain function with generated numbers. The large ones count for `large_ones_are_kept`.
 fn of_values(code: fn(u64) -> bool) -> Exercise {
     let rule = |code: &fn(u64) -> bool, value: &u64, evidence: &mut Evidence| {
         evidence.count(if *value < 1_000 { "a small value" } else { "a large value" });
         if code(*value) { Ok(()) } else { Err(Violation::new("it fails", "", "")) }
     };
-    let kept = table::property("is_kept", code, rule, &["a small value"])
-        .numbered(4)
-        .scripted("greatest", [3], |_| Just(u64::MAX))
-        .under("large_ones_are_kept")
-        .scripted("first", 0.., Just)
-        .random("small", table::runs(2), |_| 100..1_000u64)
-        .random("large", table::runs(3), |_| 1_000..9_000u64)
-        .under("large_ones_are_kept");
-    let others = [BoundPromise::gathered("large_ones_are_kept", &["a large value"])];
-    Exercise::new("ch01", "toy", [kept.check()].into_iter().chain(others).collect())
+    let table =
+        vec![
+            value_table::promise("is_kept", code, rule, &["a small value"])
+                .scripted("first", table::runs(3), Just)
+                .random("small", table::runs(2), |_| 100..1_000u64),
+            value_table::check("large_ones_are_kept", &["a large value"])
+                .testing("is_kept")
+                .scripted("greatest", table::runs(1), |_| Just(u64::MAX))
+                .random("large", table::runs(3), |_| 1_000..9_000u64),
+        ];
+    Exercise::new("ch01", "toy", value_table::checks(table))
 }
 
 #[test]
-fn values_under_another_check_fail_that_one_and_are_shrunk_and_replayed() {
+fn values_of_another_check_fail_that_one_and_are_shrunk_and_replayed() {
     let exercise = of_values(|value| !(1_000..u64::MAX).contains(&value));
     let early = examined(&exercise, 0, true);
     assert_eq!((early.status, early.schedules), (CheckStatus::Holds, 250));
@@ -397,9 +360,13 @@ fn evidence_of_values_goes_to_the_check_that_they_count_for() {
         evidence.count("a value");
         Ok(())
     };
-    let moved = table::property("moved", (), rule, &["a value"]).scripted("one", table::runs(1), Just).under("other");
-    let silent = table::property("other", (), |_, _, _| Ok(()), &["a value"]).scripted("two", table::runs(1), Just);
-    let exercise = Exercise::new("ch01", "toy", vec![moved.check(), silent.under("moved").check()]);
+    let moved = value_table::promise("moved", (), rule, &["a value"]);
+    let silent = value_table::promise("other", (), |(), _: &u64, _| Ok(()), &["a value"]);
+    let table = vec![
+        moved.testing("other").scripted("two", table::runs(1), Just),
+        silent.testing("moved").scripted("one", table::runs(1), Just),
+    ];
+    let exercise = Exercise::new("ch01", "toy", value_table::checks(table));
     assert_eq!(
         [0, 1].map(|check| examined(&exercise, check, false).status),
         [CheckStatus::Undecided, CheckStatus::Holds]

@@ -17,7 +17,6 @@ use std::fmt;
 use proptest::strategy::Strategy;
 
 use super::bound_promise::BoundPromise;
-use super::claims::Claims;
 use super::values::{self, Draw, ValueRule};
 use crate::promise::numbering::{Depth, Numbering, Row};
 use crate::promise::released::Released;
@@ -30,17 +29,16 @@ pub struct ValueCheck {
     build: Box<Build>,
     /// The promise that the next scenario tests.
     testing: Option<&'static str>,
-    pub(crate) scenarios: Vec<ValueScenario>,
+    scenarios: Vec<ValueScenario>,
     released: Released,
-    pub(crate) claims: Claims,
 }
 
 /// Makes the check from the scenarios that test its promise, and from their generators.
 type Build = dyn FnOnce(Numbering, Vec<Box<dyn Any>>) -> BoundPromise;
 
-pub(crate) struct ValueScenario {
+struct ValueScenario {
     promise: &'static str,
-    pub row: Row,
+    row: Row,
     /// A [`Draw`]. One check may test promises whose values have different types.
     draw: Box<dyn Any>,
 }
@@ -74,7 +72,6 @@ where
         testing: Some(name),
         scenarios: Vec::new(),
         released: Released::default(),
-        claims: Claims::default(),
     }
 }
 
@@ -99,9 +96,9 @@ pub fn with_released_runs(mut table: Vec<ValueCheck>, file: &'static str) -> Vec
 /// If a scenario tests a promise that the table does not have, or draws values of another type than its rule takes.
 pub fn checks(mut table: Vec<ValueCheck>) -> Vec<BoundPromise> {
     let mut left: Vec<_> = table.iter_mut().flat_map(|check| std::mem::take(&mut check.scenarios)).collect();
-    let build = |ValueCheck { name, build, released, claims, .. }| {
+    let build = |ValueCheck { name, build, released, .. }| {
         let (rows, draws) = left.extract_if(.., |it| it.promise == name).map(|it| (it.row, it.draw)).unzip();
-        build(Numbering::new(name, rows, claims.or(name, released), &[]), draws)
+        build(Numbering::new(name, rows, released, &[]), draws)
     };
     let checks = table.into_iter().map(build).collect();
     assert!(left.is_empty(), "a check is testing `{}`, which is no promise", left[0].promise);
@@ -139,7 +136,7 @@ impl ValueCheck {
         let Some(promise) = self.testing else {
             panic!("`{}` has no rule, so `testing` must name a promise before its scenarios", self.name)
         };
-        let row = Row { name, depth, check: self.name, runs: self.claims.count(name, runs) };
+        let row = Row { name, depth, check: self.name, runs: runs.0 };
         self.scenarios.push(ValueScenario { promise, row, draw: Box::new(draw) });
         self
     }

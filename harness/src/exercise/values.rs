@@ -30,42 +30,9 @@ where
     S: Send + Sync + 'static,
     V: fmt::Debug + fmt::Display + 'static,
 {
-    Values::check(name, numbering, |numbering| Scenarios { subject, rule, needs, numbering, draws })
-}
-
-/// A promise about plain functions: it must hold for every value. It has one generator for all of them; in a
-/// [table](super::value_table), each kind of value has a name.
-///
-/// `S` is the code under test, as a value that makes or calls it (mostly a function pointer). `V` is the test input. A
-/// learner reads its `Display` when the promise is broken, so that shows the whole value.
-pub struct PropertyTest<S, V: fmt::Debug> {
-    /// A sentence as an identifier, the same in tests, reports, lessons and mutants.
-    pub name: &'static str,
-    /// How many values are needed for a verdict.
-    pub cases: u64,
-    /// The evidence that the runs must give, or there is no verdict.
-    pub needs: &'static [&'static str],
-    /// The strategy that generates the value of the case with this number. See [`explore::property::scripted_first`].
-    pub draw: fn(u64) -> BoxedStrategy<V>,
-    /// Tests the code with one value. May count evidence.
-    pub judge: fn(&S, &V, &mut Evidence) -> Verdict,
-}
-
-impl BoundPromise {
-    /// A promise about plain functions: it must hold for every value that is generated.
-    pub fn property<P: Property + Send + Sync + 'static>(name: &'static str, property: P) -> Self {
-        Values::check(name, Numbering::whole(name, property.cases()), |_| property)
-    }
-
-    /// A property that `subject` must keep.
-    pub fn law<S, V>(subject: S, law: PropertyTest<S, V>) -> Self
-    where
-        S: Send + Sync + 'static,
-        V: fmt::Debug + fmt::Display + 'static,
-    {
-        let PropertyTest { name, cases, needs, draw, judge: rule } = law;
-        check(name, subject, rule, needs, Numbering::whole(name, cases), vec![Box::new(draw)])
-    }
+    let numbering = Arc::new(numbering);
+    let property = Scenarios { subject, rule, needs, numbering: numbering.clone(), draws };
+    BoundPromise::of(name, Arc::new(Values { name, numbering, property }), Vec::new())
 }
 
 /// The scenarios of a promise, as one source of values.
@@ -94,10 +61,6 @@ impl<S, V: fmt::Debug + fmt::Display> Property for Scenarios<S, V> {
         value.to_string()
     }
 
-    fn cases(&self) -> u64 {
-        self.numbering.released_count()
-    }
-
     fn needs(&self) -> &[&'static str] {
         self.needs
     }
@@ -111,11 +74,6 @@ struct Values<P> {
 }
 
 impl<P: Property + Send + Sync + 'static> Values<P> {
-    fn check(name: &'static str, numbering: Numbering, property: impl FnOnce(Arc<Numbering>) -> P) -> BoundPromise {
-        let numbering = Arc::new(numbering);
-        BoundPromise::of(name, Arc::new(Values { name, property: property(numbering.clone()), numbering }), Vec::new())
-    }
-
     fn watched(&self) -> PropertyRun<'_, P> {
         PropertyRun { property: &self.property, watch: &panics::trial }
     }

@@ -30,7 +30,7 @@ impl<'a> PreparedPlay<'a> {
     /// Finds the schedule that a play begins with, and validates its moves. An error is a message for the player.
     pub(super) fn new(exercise: &'a Exercise, play: Play) -> Result<Self, String> {
         let playable = exercise.playable.as_deref().ok_or_else(|| format!("`{}` has no nodes.", exercise.id))?;
-        // A token from version 0.2.0 has a hash of the schedule's text, which a reworded fault changes. Its seed and
+        // A token from version 0.2.0 has a hash of the schedule's text, and not of its data. Its seed and
         // index still name the run, so the hash is replaced.
         let with_current_digest =
             |token: Token| exercise.check(&token.check).map(|it| it.with_current_digest(&token)).unwrap_or(token);

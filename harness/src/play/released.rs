@@ -5,8 +5,6 @@
 //! digests can't be computed after a rewording, or with one more check, and are listed here.
 //! `harness/sandbox/judge/src/draws.rs` makes sure that such a play still means the same run.
 
-use sim::choice::Fnv;
-
 use crate::exercise::Exercise;
 
 const DIGESTS: &[(&str, u64)] = &[
@@ -47,18 +45,7 @@ const DIGESTS: &[(&str, u64)] = &[
 /// Whether version 0.2.0 began the plays of this exercise with that digest. An instructor's exercise is not in the
 /// list.
 pub(super) fn fits(exercise: &Exercise, digest: u64) -> bool {
-    DIGESTS.contains(&(exercise.id, digest)) || digest == digest_of_text(exercise)
-}
-
-fn digest_of_text(exercise: &Exercise) -> u64 {
-    let mut hash = Fnv::new();
-    exercise.checks.iter().for_each(|check| hash.bytes(check.name.as_bytes()));
-    if let Some(Ok(start)) = exercise.playable.as_ref().map(|playable| playable.start(None)) {
-        hash.word(start.digest().into());
-        start.nodes().iter().flat_map(|(_, menu)| menu).for_each(|item| hash.bytes(item.as_bytes()));
-    }
-    // A token has the top 20 bits.
-    hash.finish() >> 44
+    DIGESTS.contains(&(exercise.id, digest))
 }
 
 #[cfg(test)]

@@ -20,7 +20,8 @@ use sim::{Context, Fault, Kind, Local, NodeId, Process, Protocol, Span};
 use super::prepared::{Play, PreparedPlay};
 use super::*;
 use crate::examine::KeptPlays;
-use crate::exercise::{CheckTask, Exercise, Promise};
+use crate::exercise::table::{promise, runs};
+use crate::exercise::{CheckTask, Draw, Exercise};
 use crate::processes::{Allow, Entry, History, Playground, Run, Schedule, Step as Next, Workload};
 
 /// A node that broadcasts the number in each request, and outputs each number that it receives, duplicates included.
@@ -119,7 +120,7 @@ fn once(seen: &History<Relaying>, _: &mut Evidence) -> Verdict {
 ///
 /// Check 0, `told_once`, passes and also judges plays. Check 1, `silence`, forbids any output, so it always fails.
 fn exercise(allows: fn(&Schedule<Relaying>, NodeId) -> &'static [Allow]) -> Exercise {
-    let draw = |_: &mut _| {
+    let draw = |_: &mut Draw| {
         let cut = Fault::Partition { side: vec![NodeId::new(1)], span: Span::new(0, 900) }.into();
         let ask = Entry::Ask { node: NodeId::new(0), ask: Number(77), at_ms: 200 };
         Schedule::<Relaying> { setup: Run::of(2, 100, 300), entries: vec![cut, ask] }
@@ -128,8 +129,8 @@ fn exercise(allows: fn(&Schedule<Relaying>, NodeId) -> &'static [Allow]) -> Exer
         seen.answers().next().map_or(Ok(()), |(timed, _)| Err(Violation::new("noise", "", "").at(timed.event)))
     };
     let promises = vec![
-        Promise { name: "told_once", schedules: 1, needs: &[], draw, judge: once },
-        Promise { name: "silence", schedules: 1, needs: &[], draw, judge: silence },
+        promise("told_once", once, &[]).scripted("one_request", runs(1), draw),
+        promise("silence", silence, &[]).scripted("one_request", runs(1), draw),
     ];
     let playground = Playground {
         start: || Schedule::<Relaying> { setup: Run::of(2, 0, 0), entries: Vec::new() },
@@ -141,7 +142,7 @@ fn exercise(allows: fn(&Schedule<Relaying>, NodeId) -> &'static [Allow]) -> Exer
         limits: "That is so.",
         promises: vec![("told_once", once)],
     };
-    Exercise::of_nodes(
+    Exercise::from_node_table(
         "ch00",
         "relay",
         |configs| Box::new(Local::<Relaying, Relay>::new(configs, |_| ())),
@@ -338,9 +339,9 @@ fn a_todo_gives_the_run_up_to_there_with_its_line_and_what_was_broken_before() {
         limits: "",
         promises: vec![("told_once", once)],
     };
-    let promise = Promise { name: "told_once", schedules: 1, needs: &[], draw: |_| unreachable!(), judge: once };
+    let check = promise("told_once", once, &[]).scripted("unused", runs(1), |_| unreachable!());
     let nodes = |configs| -> Box<dyn sim::host::Host<_>> { Box::new(Local::<Relaying, Relay>::new(configs, |_| ())) };
-    let half = Exercise::of_nodes(free.chapter, free.id, nodes, vec![promise], playground);
+    let half = Exercise::from_node_table(free.chapter, free.id, nodes, vec![check], playground);
     let answer = played(&half, None, &[(10, ASK), (10, COPY), (90, Act::Ask { node: 0, item: 1 }), (99, ASK)]).unwrap();
     let end = answer.end.expect("it can't go on");
     assert_eq!((end.kind, answer.until_ms), (EndKind::Todo, 90));

@@ -26,7 +26,7 @@ pub(crate) fn is_play(token: &Token) -> bool {
 /// The number after `P`: the top 20 bits of the digest.
 fn digest(exercise: &Exercise) -> u64 {
     let start = exercise.playable.as_ref().and_then(|playable| playable.start(None).ok());
-    start.map_or(0, |start| u64::from(start.data_digest() >> 12))
+    start.map_or(0, |start| u64::from(start.digest() >> 12))
 }
 
 /// The token of a play, to be judged by that check.

@@ -47,7 +47,7 @@ pub trait Cluster: Send + Sync + 'static {
     /// The set-up of a schedule: how many nodes, which bounds. `Debug` must show all of it.
     type Setup: Clone + fmt::Debug + 'static;
     /// A fault or a step of the workload, with its description.
-    type Entry: Clone + fmt::Display + 'static;
+    type Entry: Clone + fmt::Debug + fmt::Display + 'static;
     /// The history of a run, which the rules judge.
     type Seen: 'static;
 
@@ -123,10 +123,9 @@ pub trait Cluster: Send + Sync + 'static {
         None
     }
 
-    /// Identifies a schedule in a token. The default hashes its text. [`Plan::digest`] hashes its data, and so survives
-    /// a change of wording.
+    /// Identifies a schedule in a token. The default hashes its data, so a token survives a change of wording.
     fn digest(&self, schedule: &Plan<Self::Setup, Self::Entry>) -> u32 {
-        explore::token::digest(schedule)
+        schedule.digest()
     }
 
     /// The runs that promises get beside those of their own generators.

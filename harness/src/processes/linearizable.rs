@@ -20,9 +20,6 @@ use super::schedule::Run;
 use super::workload::{History, Workload};
 use crate::panics;
 
-#[doc(hidden)]
-pub use crate::compat::names::Served;
-
 /// A protocol whose nodes look to their clients like one object. Two equal requests in a run are always one request
 /// that is [retried](LinearizableWorkload::IS_REPEATED).
 pub trait LinearizableWorkload: Workload<Input: Ord + Hash> + Clone + Eq + Hash {

@@ -104,8 +104,3 @@ pub use script::{Limited, Limits, Script, WALL_START_MS};
 pub(crate) use scripted::Scripted;
 pub(crate) use steered::Steerable;
 pub use workload::{History, Scenarios, Schedule, Sends, Step, Workload};
-
-#[doc(hidden)]
-pub use crate::compat::names::{Noted, Rule, witness};
-#[doc(hidden)]
-pub use crate::compat::promise::as_in_check;

@@ -61,13 +61,8 @@ pub trait Start {
     /// The schedule's entries, as text.
     fn entries(&self) -> Vec<String>;
 
-    /// A digest of the schedule's words.
-    fn digest(&self) -> u32;
-
     /// A digest of the data of the schedule, and of what its nodes can be asked for.
-    fn data_digest(&self) -> u32 {
-        self.digest()
-    }
+    fn digest(&self) -> u32;
 
     /// When the schedule ends if the player does not continue, in milliseconds.
     fn end_ms(&self) -> u64;

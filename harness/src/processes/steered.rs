@@ -218,10 +218,6 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
     }
 
     fn digest(&self) -> u32 {
-        explore::token::digest(&self.schedule)
-    }
-
-    fn data_digest(&self) -> u32 {
         let item = |(_, ask): &(_, X::Ask)| data::digest(&AsData(ask, X::ASK_DATA));
         let menu = |node| self.menu(NodeId::new(node), &[]).iter().map(item).collect();
         let menus: Vec<Vec<u32>> = (0..self.schedule.setup.nodes).map(menu).collect();

@@ -42,7 +42,7 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     // Every exercise needs these.
 
     /// A request as a schedule describes it. Its `Display` follows the name of the node: "is asked for the value".
-    type Ask: Clone + fmt::Display + 'static;
+    type Ask: Clone + fmt::Debug + fmt::Display + 'static;
 
     /// The exercise's own settings for a run.
     type Extra: Clone + fmt::Debug + 'static;
@@ -185,8 +185,7 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
         sim::Limits::default().events
     }
 
-    /// Other words for a request in a story's list of steps and in a play. Its `Display` can't be changed once it is released, because
-    /// the oldest tokens have a digest of that text.
+    /// Other words for a request in a story's list of steps and in a play.
     fn reworded(_ask: &Self::Ask) -> Option<String> {
         None
     }

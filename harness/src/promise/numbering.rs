@@ -4,9 +4,6 @@
 //!
 //! *Released* runs have indices that earlier versions have fixed, and a *deep* check (`--deep`) makes many more runs
 //! than a normal one.
-//!
-//! An instructor's exercise of 0.2.0 has no stages, and one generator for each promise. It is treated as a table with
-//! one scenario for each.
 
 use std::ops::Range;
 
@@ -32,21 +29,11 @@ pub struct Generated {
 }
 
 /// How many [`runs`] a scenario has in a normal check.
-pub struct Runs(pub(crate) RunSelection);
-
-/// The two ways in which a table gives a scenario its runs.
-pub(crate) enum RunSelection {
-    Count(u64),
-    /// Only tables in the style of versions 0.2.0 and 0.3.0 name indices.
-    Indices(Claim),
-}
-
-/// Whether a scenario draws the run with an index.
-pub(crate) type Claim = Box<dyn Fn(u64) -> bool + Send + Sync>;
+pub struct Runs(pub(crate) u64);
 
 /// This many runs in a normal check. The scenario's generator gets a different [number](super::Draw::index) for each.
 pub fn runs(count: u64) -> Runs {
-    Runs(RunSelection::Count(count))
+    Runs(count)
 }
 
 /// The kind of a scenario, which decides whether a deep check gives it further runs.
@@ -56,8 +43,6 @@ pub(crate) enum Depth {
     Scripted,
     /// It gets a share of the further runs.
     Random,
-    /// The one generator of a [`Promise`](super::Promise). It is asked for higher indices.
-    Whole,
 }
 
 /// A scenario of a promise, without its generator.
@@ -66,8 +51,8 @@ pub(crate) struct Row {
     pub depth: Depth,
     /// The check that lists it.
     pub check: &'static str,
-    /// How many runs it has; `None` for as many as it was released with.
-    pub runs: Option<u64>,
+    /// How many runs it has in a normal check.
+    pub runs: u64,
 }
 
 impl Row {
@@ -90,13 +75,13 @@ struct Numbered {
 impl Numbered {
     /// The released runs that a normal check still has.
     fn released_runs(&self) -> impl Iterator<Item = u64> {
-        self.released.iter().copied().take(self.row.runs.map_or(usize::MAX, |runs| runs as usize))
+        self.released.iter().copied().take(self.row.runs as usize)
     }
 
     /// The other runs of a normal check.
     fn new_runs(&self) -> Range<u64> {
         let first = self.row.block().start;
-        first..first + self.row.runs.unwrap_or(0).saturating_sub(self.released.len() as u64)
+        first..first + self.row.runs.saturating_sub(self.released.len() as u64)
     }
 
     fn runs(&self) -> impl Iterator<Item = u64> {
@@ -137,13 +122,6 @@ impl Numbering {
         Numbering { scenarios, released_count: released.runs, released_at: released.run_at }
     }
 
-    /// A promise with one generator for all its runs.
-    pub fn whole(promise: &'static str, count: u64) -> Self {
-        let row = Row { name: "own", depth: Depth::Whole, check: promise, runs: None };
-        let released = Released { runs: count, run_at: Box::new(|index| Some(("own", index))), searches: Vec::new() };
-        Numbering::new(promise, vec![row], released, &[])
-    }
-
     /// How many runs `released_runs.txt` gives the promise.
     pub fn released_count(&self) -> u64 {
         self.released_count
@@ -153,7 +131,7 @@ impl Numbering {
     /// further run of a released scenario is one of its usual runs with other random numbers, so it has no faults that
     /// those can't have.
     pub fn scenario_at(&self, index: u64) -> Option<(usize, u64)> {
-        let has_it = |Numbered { row, .. }: &Numbered| row.depth != Depth::Whole && row.block().contains(&index);
+        let has_it = |Numbered { row, .. }: &Numbered| row.block().contains(&index);
         let Some(position) = self.scenarios.iter().position(has_it) else {
             let (name, number) = (self.released_at)(index)?;
             return Some((self.scenarios.iter().position(|scenario| scenario.row.name == name)?, number));
@@ -214,11 +192,7 @@ impl Numbering {
         if scenarios.iter().any(|scenario| scenario.row.depth == Depth::Random) {
             scenarios.retain(|scenario| scenario.row.depth == Depth::Random);
         }
-        let first = |scenario: &Numbered| match scenario.row.depth {
-            Depth::Whole => self.released_count,
-            _ => scenario.new_runs().end,
-        };
-        let firsts: Vec<u64> = scenarios.into_iter().map(first).collect();
+        let firsts: Vec<u64> = scenarios.into_iter().map(|scenario| scenario.new_runs().end).collect();
         (0..).map_while(move |nth: usize| Some(firsts[nth.checked_rem(firsts.len())?] + (nth / firsts.len()) as u64))
     }
 

@@ -11,7 +11,7 @@ use super::world::World;
 use crate::async_run::Played;
 
 /// An entry of such a schedule.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) enum EntryOrTrigger<E> {
     Entry(E),
     Trigger(Trigger),

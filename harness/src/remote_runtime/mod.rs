@@ -34,6 +34,3 @@ pub use bridge::{Object, make, next_process};
 pub use gauge::MemoryWatch;
 pub use runtime::{Caller, CancelSafeCaller, Made, Make, serve};
 pub use wire::{Running, running};
-
-#[doc(hidden)]
-pub use crate::compat::names::Tap;

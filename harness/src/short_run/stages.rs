@@ -9,30 +9,15 @@ const MAX_EARLY: usize = 8;
 /// chapter's `lib.rs`.
 #[derive(Clone, Copy, Debug)]
 pub struct Stages {
-    checks: Checks,
+    checks: &'static [(&'static str, usize)],
     /// The invariants that hold before the stage of their check, each with the first stage in which it does.
     early: [Option<(&'static str, usize)>; MAX_EARLY],
-}
-
-/// Finds the number of a check's stage in a text.
-type Reader = fn(text: &str, check: &str) -> Option<usize>;
-
-/// Where the stage of a check is looked up.
-#[derive(Clone, Copy, Debug)]
-enum Checks {
-    Table(&'static [(&'static str, usize)]),
-    Text(&'static str, Reader),
 }
 
 impl Stages {
     /// Takes the name of each check with the number of its stage, from 1.
     pub const fn new(checks: &'static [(&'static str, usize)]) -> Self {
-        Stages { checks: Checks::Table(checks), early: [None; MAX_EARLY] }
-    }
-
-    /// Stages that are read from a text when they are needed. Only `compat` uses this.
-    pub(crate) const fn from_text(text: &'static str, reader: Reader) -> Self {
-        Stages { checks: Checks::Text(text, reader), early: [None; MAX_EARLY] }
+        Stages { checks, early: [None; MAX_EARLY] }
     }
 
     /// Says that the contract makes this promise from an earlier stage on than that of its check. Call it once for each
@@ -59,11 +44,7 @@ impl Stages {
 
     /// The number of a check's stage, from 1. A check without one comes after all stages.
     pub(crate) fn number_of(self, check: &str) -> usize {
-        let number = match self.checks {
-            Checks::Table(checks) => checks.iter().find(|(name, _)| *name == check).map(|&(_, number)| number),
-            Checks::Text(text, reader) => reader(text, check),
-        };
-        number.unwrap_or(usize::MAX)
+        self.checks.iter().find(|(name, _)| *name == check).map_or(usize::MAX, |&(_, number)| number)
     }
 }
 

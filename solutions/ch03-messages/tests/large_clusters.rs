@@ -7,7 +7,8 @@ mod costs;
 #[path = "../../../harness/ch03/src/gossip_broadcast/specimens/variants/version_vectors.rs"]
 mod direct;
 
-use ch03::gossip_broadcast::contract::{self, Aim, Gossip, Gossiping};
+use ch03::gossip_broadcast::Gossiping;
+use ch03::gossip_broadcast::contract::{self, Aim, Gossip};
 use ch03_solutions::gossip_broadcast as ours;
 use harness::processes::Nodes;
 use sim::Local;

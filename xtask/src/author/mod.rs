@@ -6,6 +6,3 @@ pub mod new;
 pub mod prove;
 pub mod stubs;
 mod workspace;
-
-#[doc(hidden)]
-pub use crate::compat::in_author::*;

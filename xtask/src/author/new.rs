@@ -100,10 +100,6 @@ fn copy_files(context: &Context, original: &Original, chapter: &Chapter, id: &st
     change(&library, |source| with_shared_modules(source, original.id, id))?;
     // The key `warm_up` was renamed with the exercise of that name. Its copy is an exercise like any other.
     change(&folder.join("exercise.toml"), |entry| entry.replace(&format!("\n{id} = true"), ""))?;
-    // The copy has no earlier release whose names it must keep.
-    for file in [contract::path(&context.root, &chapter.id, id), folder.join("mod.rs")] {
-        change(&file, |text| without_released_names(text, id))?;
-    }
     Ok(())
 }
 
@@ -149,13 +145,6 @@ fn are_free(context: &Context, paths: &[PathBuf]) -> Result<(), Failure> {
 
 fn lesson(context: &Context, chapter: &Chapter, id: &str) -> PathBuf {
     context.root.join(LESSONS).join(&chapter.id).join(format!("{id}.md"))
-}
-
-/// The source without the hidden export of the names that earlier releases of the exercise had.
-fn without_released_names(source: &str, id: &str) -> String {
-    let parts = source.split_once(&format!("#[doc(hidden)]\npub use crate::compat::{id}::"));
-    let parts = parts.and_then(|(before, rest)| Some((before.trim_end(), rest.split_once(";\n")?.1)));
-    parts.map_or_else(|| source.to_owned(), |(before, after)| format!("{before}\n{after}"))
 }
 
 /// A chapter's `lib.rs` in which each module that `old` shares with other exercises is compiled for `new` too.
@@ -291,14 +280,6 @@ mod tests {
         let text = "use ch07::raft::Raft; // raft, raft_log, `raft`";
         assert_eq!(renamed(text, &names), "use ch08::boat::Raft; // boat, raft_log, `boat`");
         assert_eq!(renamed("use check::raft::Limits;", &names), "use check::raft::Limits;");
-    }
-
-    #[test]
-    fn a_copy_exports_no_names_of_earlier_releases() {
-        for names in ["*", "{LEAST, MOST}"] {
-            let source = format!("use a::b;\n\n#[doc(hidden)]\npub use crate::compat::mine::{names};\n\nstruct C;\n");
-            assert_eq!(without_released_names(&source, "mine"), "use a::b;\n\nstruct C;\n");
-        }
     }
 
     #[test]

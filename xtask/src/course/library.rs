@@ -17,13 +17,6 @@ pub fn folder(name: &str) -> String {
     }
 }
 
-/// The text with the true folder in place of each `harness/LIBRARY/`. The lesson of an exercise that was made with
-/// version 0.2.0 includes files by such paths.
-pub fn with_current_paths(text: &str) -> String {
-    let names = GROUPS.iter().flat_map(|(_, names)| *names);
-    names.fold(text.to_owned(), |text, name| text.replace(&format!("harness/{name}/"), &folder(name)))
-}
-
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
@@ -40,13 +33,5 @@ mod tests {
             let there: BTreeSet<_> = folders.map(|entry| entry.file_name().into_string().unwrap()).collect();
             assert_eq!(Vec::from_iter(there), names);
         }
-    }
-
-    #[test]
-    fn a_path_of_a_release_leads_to_the_same_file() {
-        let old = "../harness/store/src/request.rs:request";
-        let new = "../harness/kits/store/src/request.rs:request";
-        assert_eq!([with_current_paths(old), with_current_paths(new)], [new, new]);
-        assert_eq!(with_current_paths("harness/ch07/src/store/mod.rs"), "harness/ch07/src/store/mod.rs");
     }
 }

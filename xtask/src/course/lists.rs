@@ -245,7 +245,7 @@ mod tests {
         let chapter =
             Chapter { id: "ch01".into(), title: String::new(), dir: String::new(), route: Vec::new(), exercises };
         let world = "harness/ch01/src/first/world/mod.rs";
-        scratch.write(world, "Some(Stages::of(include_str!(\"../exercise.toml\")))");
+        scratch.write(world, "None");
         assert_eq!(stages(&scratch.0, &chapter), "");
         scratch.write(world, "Some(crate::stages_of::first())");
         let text = stages(&scratch.0, &chapter);

@@ -58,9 +58,6 @@ pub mod version;
 pub use load::CourseError;
 pub use stage::{Stage, Staged};
 
-#[doc(hidden)]
-pub use crate::compat::in_course::*;
-
 /// For `course.toml`, each `exercise.toml`, the choice of what is [`required`], and the weeks of a syllabus.
 pub(crate) const LIMIT: Limit = Limit { what: "a TOML file of the course", size_mib: 1 };
 

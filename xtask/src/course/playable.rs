@@ -1,10 +1,7 @@
 //! Which exercises have nodes, so that they can be played, and which one a player means.
 
-use std::fs;
-use std::path::Path;
-
 use crate::course::project::Project;
-use crate::course::{ExerciseKind, exercise_dir, target};
+use crate::course::{ExerciseKind, target};
 use crate::{Context, Failure};
 
 /// What somebody wants to play.
@@ -58,16 +55,7 @@ fn ids(context: &Context) -> impl Iterator<Item = &str> {
 
 /// Whether there is such an exercise, and it can be played.
 pub fn has_nodes(context: &Context, id: &str) -> bool {
-    context.course.exercise(id).is_some_and(|(chapter, exercise)| match exercise.kind {
-        Some(kind) => kind == ExerciseKind::Nodes,
-        None => has_nodes_in_its_source(&context.root.join(exercise_dir(&chapter.id, id))),
-    })
-}
-
-/// The answer for an instructor's exercise from an earlier release, whose `exercise.toml` has no `kind`.
-fn has_nodes_in_its_source(folder: &Path) -> bool {
-    folder.join("playground.rs").is_file()
-        || fs::read_to_string(folder.join("mod.rs")).is_ok_and(|text| text.contains("from_node_table("))
+    context.course.exercise(id).is_some_and(|(_, exercise)| exercise.kind == Some(ExerciseKind::Nodes))
 }
 
 #[cfg(test)]
@@ -75,13 +63,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_exercise_states_its_kind_and_would_be_known_without_it() {
-        let stated = Context::load().unwrap();
-        let mut unstated = stated.clone();
-        for exercise in unstated.course.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises) {
-            assert!(exercise.kind.take().is_some(), "{} has no kind", exercise.id);
+    fn every_exercise_states_its_kind() {
+        let context = Context::load().unwrap();
+        for exercise in context.course.chapters.iter().flat_map(|chapter| &chapter.exercises) {
+            assert!(exercise.kind.is_some(), "{} has no kind", exercise.id);
         }
-        assert!(has_nodes(&stated, "raft") && !has_nodes(&stated, "flaky_rpc"));
-        assert_eq!(with_nodes(&stated), with_nodes(&unstated));
+        assert!(has_nodes(&context, "raft") && !has_nodes(&context, "flaky_rpc"));
     }
 }

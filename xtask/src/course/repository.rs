@@ -22,9 +22,6 @@ pub fn address(root: &Path) -> Option<WebAddress> {
     WebAddress::of(&value(root, "repository")?)
 }
 
-#[doc(hidden)]
-pub use address as setting;
-
 /// What an instructor must know before students are sent to `address`: that the course in `root` has the solutions,
 /// and a git remote at that address. The setting may have come with a clone, so they may never have seen it.
 pub fn warning(root: &Path, address: &WebAddress) -> Option<String> {

@@ -150,10 +150,9 @@ fn way_on(
     ways + &match after {
         _ if is_all_that_is_left => String::new(),
         Some((syllabus, week)) => format!(
-            "  To leave this exercise for later, go on to {}:\n    cargo xtask syllabus {} --{} {}\n",
+            "  To leave this exercise for later, go on to {}:\n    cargo xtask syllabus {} --week {}\n",
             week.label(),
             syllabus.name,
-            week.unit,
             week.number
         ),
         None => "  To leave this exercise for later, press n in `cargo xtask watch`.\n".to_owned(),

@@ -7,9 +7,6 @@ use crate::course::route::Route;
 use crate::course::syllabus::Followed;
 use crate::course::{Course, Exercise, Staged};
 
-#[doc(hidden)]
-pub use crate::compat::below_show::bar_of_course as of_course;
-
 /// The bar of the learner's syllabus, or else `ch01 [#####---------] 0 of 10 chapters`. An exercise that its chapter does
 /// not need has a bar of its own stages.
 pub(crate) fn of_route(course: &Course, route: &Route<'_>, (chapter, exercise): Pair<'_>) -> String {

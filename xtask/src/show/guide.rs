@@ -9,9 +9,6 @@ use crate::course::{Chapter, Exercise, Staged, chapter_page};
 use crate::system::wrap;
 use crate::{Context, Paint};
 
-#[doc(hidden)]
-pub use crate::compat::below_show::ends_chapter;
-
 /// The key that opens the lesson in `watch`.
 pub const LESSON_KEY: char = 'e';
 

@@ -48,8 +48,6 @@ pub use size::{MAX_STEPS, Measured};
 pub use stage::StageView;
 pub use viewport::Body;
 
-#[doc(hidden)]
-pub use crate::compat::in_show::*;
 pub use crate::course::progress::Standing;
 
 /// How many lines a story should have at most. What else `check` says about a stage comes on top of that.

@@ -12,9 +12,6 @@ use crate::course::route::{Next, Reason, Route};
 use crate::course::syllabus::{Followed, Position, Reading, Task};
 use crate::supervise::grade::Request;
 
-#[doc(hidden)]
-pub use crate::compat::below_show::summary_on_a_syllabus as summary;
-
 /// What stands between the results and the score.
 pub(super) fn next_lines<'a>(
     run: &Run<'a>,

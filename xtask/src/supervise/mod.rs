@@ -41,9 +41,6 @@ use cause::End;
 use process::{Current, Run, millis};
 use slow::SlowRun;
 
-#[doc(hidden)]
-pub use crate::compat::in_supervise::*;
-
 /// A very slow check counts as this many checks that hang.
 const HANGS_PER_SLOW_CHECK: u64 = 3;
 

@@ -9,9 +9,6 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::chatty_reads::*;
-
 /// The longest run, in hours.
 pub const LIFE_HOURS: u64 = 30;
 /// The most reads in a run.

@@ -8,9 +8,6 @@ use async_trait::async_trait;
 use harness::Random;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::flaky_rpc::*;
-
 /// The minimum number of random bits in a key.
 pub const KEY_BITS: u32 = 64;
 /// The most clients in a run.

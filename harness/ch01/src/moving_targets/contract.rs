@@ -9,9 +9,6 @@ use async_trait::async_trait;
 use harness::Random;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::moving_targets::*;
-
 /// The time limit for anything that must be done at once, in milliseconds.
 pub const AT_ONCE_MS: u64 = 10;
 /// Load is counted over this many calls per instance that is up.

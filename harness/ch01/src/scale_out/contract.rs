@@ -7,9 +7,6 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::scale_out::*;
-
 /// The most workers of a job.
 pub const MAX_WORKERS: u32 = 80;
 /// The most tasks of a job.

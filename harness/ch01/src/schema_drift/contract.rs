@@ -8,9 +8,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::schema_drift::*;
-
 // ANCHOR: value
 /// A document, or a part of one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -36,11 +36,6 @@ pub use contract::{
     NoSharedVersion, Order, OrderSchema, Presence, Record, SchemaError, State, Value, Version, Versions,
 };
 
-#[doc(hidden)]
-pub mod document {
-    pub use super::contract::{Record, Value};
-}
-
 /// The exercise, with `S` as the programs of every version.
 pub fn exercise<S: OrderSchema>() -> Exercise {
     let table = with_released_runs(table(|| Box::new(Narrated::<S>::new())), include_str!("released_runs.txt"));

@@ -33,9 +33,6 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::thin_pipe::*;
-
 /// The size of a frame's header, in bytes.
 pub const HEADER_BYTES: usize = 13;
 

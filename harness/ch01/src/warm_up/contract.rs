@@ -2,9 +2,6 @@
 
 use async_trait::async_trait;
 
-#[doc(hidden)]
-pub use crate::compat::warm_up::*;
-
 /// How long to wait for the reply to one request.
 pub const TIMEOUT_MS: u64 = 100;
 

@@ -110,10 +110,6 @@ impl World for Network {
             History { city, requests, returned, ended_ms: async_run.now_ms(), ended }
         })
     }
-
-    fn digest(&self, schedule: &Plan<City, Fault>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// The server, as the client reaches it.

@@ -7,9 +7,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::wire_format::*;
-
 // ANCHOR: schema
 /// What a weather station measured.
 ///

@@ -5,12 +5,7 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Hybrid;
 pub use crate::traffic::Event;
-
-#[doc(hidden)]
-pub use crate::compat::hybrid_clock::*;
 
 /// The greatest time that fits into 48 bits, in milliseconds.
 pub const LAST_MS: u64 = (1 << 48) - 1;

@@ -4,14 +4,13 @@
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
-use harness::simulation::n;
+use harness::simulation::{at, n};
 use harness::{NodeId, Random, short_run};
 use sim::inspect::Figure;
 use sim::{Fault, Protocol};
 
 use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Config, Event, MAX_CRASHES, MAX_RUN_MS, Request, Stamp};
-use crate::traffic::entries::offset_clock;
 use crate::traffic::{self, Ask, EventAnswer, Stamping};
 
 /// The types of this contract.
@@ -164,7 +163,7 @@ pub fn playground() -> Playground<Hybrid> {
 }
 
 fn playground_start() -> Schedule<Hybrid> {
-    let offsets = [offset_clock(n(2), 200), offset_clock(n(3), 600)];
+    let offsets = [at(0).offset_clock(n(2), 200), at(0).offset_clock(n(3), 600)];
     // The faults end later than any play, which makes the offsets permanent.
     let setup = Run::with(3, u64::from(u32::MAX), 0, Config { max_ahead_ms: 500 });
     Schedule::<Hybrid> { setup, entries: offsets.into() }

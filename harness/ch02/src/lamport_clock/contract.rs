@@ -5,12 +5,7 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Lamport;
 pub use crate::traffic::Event;
-
-#[doc(hidden)]
-pub use crate::compat::lamport_clock::*;
 
 /// The most nodes in a cluster.
 pub const MAX_NODES: usize = 5;

@@ -5,12 +5,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Locking;
-
-#[doc(hidden)]
-pub use crate::compat::mutual_exclusion::*;
-
 /// How many nodes a cluster has at most.
 pub const MAX_NODES: usize = 20;
 

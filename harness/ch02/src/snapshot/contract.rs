@@ -5,9 +5,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::snapshot::*;
-
 /// The longest time that a message takes while the system is stable, in milliseconds.
 pub const MESSAGE_MS: u64 = 50;
 

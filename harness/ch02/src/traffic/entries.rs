@@ -6,8 +6,6 @@ use harness::processes;
 use harness::simulation;
 
 use super::Ask;
-#[allow(unused_imports)]
-pub(crate) use crate::compat::entries::{at, freeze_clock, offset_clock};
 
 /// A request to a node, or a fault. `R` is the request type of the exercise.
 pub(crate) type Entry<R> = processes::Entry<Ask<R>>;

@@ -6,12 +6,7 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Vectors;
 pub use crate::traffic::Event;
-
-#[doc(hidden)]
-pub use crate::compat::vector_clock::*;
 
 /// The most nodes in a cluster. With this many, neither the node ids nor the length of a full vector fit into a byte.
 pub const MAX_NODES: usize = 259;

@@ -5,12 +5,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Ask, Broadcasting};
-
-#[doc(hidden)]
-pub use crate::compat::causal_broadcast::*;
-
 // ANCHOR: causal
 /// A client asks a node to broadcast a message with this value. That node is the message's *origin*.
 ///

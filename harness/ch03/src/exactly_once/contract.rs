@@ -8,12 +8,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Bank, Deposits, configs, server};
-
-#[doc(hidden)]
-pub use crate::compat::exactly_once::*;
-
 /// The node that keeps the ledger. It gets requests only as messages from clients.
 ///
 /// # Stage 1: Make a deposit

@@ -6,12 +6,6 @@ use std::fmt;
 use harness::Process;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Ask, Gossiping};
-
-#[doc(hidden)]
-pub use crate::compat::gossip_broadcast::*;
-
 // ANCHOR: aim
 /// What to optimise for, on a network of 25 nodes in which each message takes 100 ms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -9,7 +9,8 @@ use harness::costs::Meter;
 use harness::processes::Nodes;
 use sim::What;
 
-use super::contract::{Aim, Answer, Config, Gossiping, MAX_NODES, Request};
+use super::Gossiping;
+use super::contract::{Aim, Answer, Config, MAX_NODES, Request};
 
 const DELAY_MS: u64 = 100;
 const VALUES_PER_NODE: u64 = 4;

@@ -32,7 +32,9 @@ use scenarios::parts::{LATEST_HEAL_MS, QUIET_MS, Restarts};
 use scenarios::permanent_crash::{BEFORE_IDLE_MS, EARLY_MS, LAST_MS, MIDWAY_MS, down_at_ms};
 use scenarios::separation::{GroupRestart, separated};
 use scenarios::{crashes, fault_free, idle, losses, ordinary, permanent_crash, random, separation, small};
-use world::Gossiping;
+// A test of the solutions measures the costs in larger clusters.
+#[doc(hidden)]
+pub use world::Gossiping;
 
 pub use contract::{
     Aim, Answer, Config, FAULTS_MS, Gossip, IDLE_MESSAGES, IDLE_MS, LATE_MS, MAX_CRASHES, MAX_DELIVERIES, MAX_MESSAGES,

@@ -7,12 +7,6 @@ use harness::{NodeId, Process};
 use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Ask, Multicasting};
-
-#[doc(hidden)]
-pub use crate::compat::total_order::*;
-
 // ANCHOR: total_order
 /// A client asks a node, the *sender*, to get a value delivered at some of the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -6,12 +6,6 @@ use harness::Process;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Generating;
-
-#[doc(hidden)]
-pub use crate::compat::unique_ids::*;
-
 /// The most nodes in a cluster.
 pub const MAX_NODES: usize = 20;
 

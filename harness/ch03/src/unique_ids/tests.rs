@@ -11,6 +11,7 @@ use super::rules::monitors::{Disjoint, Rising};
 use super::scenarios::boundaries::{self, full_blocks, special_times};
 use super::scenarios::disturbances::Disturbance;
 use super::scenarios::{bursts, long_runs, mixed};
+use super::world::Generating;
 
 /// Whether the monitor accepts these answers, each of which is a node and the ids that it hands out.
 fn accepts(mut monitor: impl Monitor<Generating>, answers: &[(NodeId, &[u64])]) -> bool {

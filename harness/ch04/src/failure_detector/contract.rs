@@ -5,9 +5,6 @@ use std::convert::Infallible;
 
 use harness::{NodeId, Process};
 
-#[doc(hidden)]
-pub use super::world::{Detection, Extra};
-
 /// If nothing else is wrong, all nodes must suspect a crashed node within this time, in milliseconds.
 pub const DETECT_MS: u64 = 3_500;
 

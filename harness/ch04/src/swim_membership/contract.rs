@@ -6,12 +6,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Listing, Starts};
-
-#[doc(hidden)]
-pub use crate::compat::swim_membership::*;
-
 /// The most nodes that a run has, including those that never boot.
 pub const MAX_NODES: usize = 8;
 

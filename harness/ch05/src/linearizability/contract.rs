@@ -4,9 +4,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::linearizability::*;
-
 /// The most operations that may be in progress at once.
 pub const MAX_AT_ONCE: usize = 7;
 

@@ -5,12 +5,6 @@ use std::fmt;
 use harness::Process;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Registering;
-
-#[doc(hidden)]
-pub use crate::compat::quorum_register::*;
-
 // ANCHOR: request
 /// The id of a request: the client that makes it, and that client's number for it. No two requests of a run have the
 /// same id.

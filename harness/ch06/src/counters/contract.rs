@@ -5,12 +5,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{By, Counting};
-
-#[doc(hidden)]
-pub use crate::compat::counters::*;
-
 /// The maximum number of changes that clients request in a run.
 pub const MAX_CHANGES: u64 = 1_100;
 

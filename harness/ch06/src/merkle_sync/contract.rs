@@ -6,12 +6,6 @@ use std::fmt;
 use harness::Process;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Syncing;
-
-#[doc(hidden)]
-pub use crate::compat::merkle_sync::*;
-
 // ANCHOR: contract
 /// What a replica holds for a key. Of two entries, the *newer* one is the greater by `Ord`: first by version, then by
 /// value, where `None` is the least. It implements `Hash`, too.

@@ -6,12 +6,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Change, Elements, Listing, ODD_NAMES};
-
-#[doc(hidden)]
-pub use crate::compat::or_set::*;
-
 /// The disk space that a node may use for each node, in bytes.
 pub const DISK_PER_NODE_BYTES: usize = 100;
 

@@ -50,10 +50,6 @@ pub struct ReplicaRun<C> {
     entries: Vec<Entry<C>>,
 }
 
-/// The name in earlier releases, which copies of their exercises use.
-#[allow(dead_code)]
-pub type ScheduleBuilder<C> = ReplicaRun<C>;
-
 impl<C> ReplicaRun<C> {
     /// An empty schedule for this many nodes.
     pub fn with_nodes(node_count: usize) -> Self {

@@ -5,12 +5,6 @@ use std::fmt;
 use harness::Process;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Editing, Text};
-
-#[doc(hidden)]
-pub use crate::compat::sequence_crdt::*;
-
 // ANCHOR: contract
 /// A change of the text that the node shows when it handles the request. Positions count characters, from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -5,12 +5,6 @@ use std::fmt;
 use harness::Process;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::Deciding;
-
-#[doc(hidden)]
-pub use crate::compat::paxos::*;
-
 /// The longest time that a message takes while the system is stable, in milliseconds.
 pub const MESSAGE_MS: u64 = 25;
 

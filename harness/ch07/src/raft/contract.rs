@@ -7,9 +7,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::raft::*;
-
 /// A term number. Terms count up from 1; a node that has never heard of a term is in term 0.
 pub type Term = u64;
 

@@ -26,9 +26,6 @@ pub(crate) mod world;
 pub(crate) use self::rules::{invariants, judges, reigns};
 pub(crate) use self::scenarios::schedules;
 pub(crate) use self::world::voters;
-// Exercises that were copied from an earlier release use this name.
-#[allow(unused_imports)]
-pub(crate) use self::world as workload;
 
 use harness::exercise::Exercise;
 use harness::exercise::node_table::{Table, check, promise, runs, with_released_runs};

@@ -44,12 +44,6 @@ pub trait Elected: Workload {
         of_raft
     }
 
-    /// Overrides [`own_title`](Elected::own_title) for an invariant. Instructors' copies of released exercises define it.
-    #[doc(hidden)]
-    fn promise(_invariant: Invariant, _before: &View, _now: &View) -> Option<&'static str> {
-        None
-    }
-
     /// The violation of the limit on messages, as this exercise tells it.
     fn too_many_messages(violation: Violation) -> Violation {
         violation

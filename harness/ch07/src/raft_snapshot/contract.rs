@@ -10,9 +10,6 @@ use shared_log::{Ask, Group, Index, Told};
 
 use crate::raft::{Role, Term};
 
-#[doc(hidden)]
-pub use crate::compat::raft_snapshot::*;
-
 /// How old `confirmed_ms` may be while a majority is up and nothing else fails, in milliseconds.
 pub const FRESH_MS: u64 = 100;
 

@@ -7,9 +7,6 @@ use serde::{Deserialize, Serialize};
 use shared_log::{Index, Replica};
 use store::{Request, RequestId, Short};
 
-#[doc(hidden)]
-pub use crate::compat::replicated_kv::*;
-
 // ANCHOR: answer
 /// The result of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

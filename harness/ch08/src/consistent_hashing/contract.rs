@@ -5,9 +5,6 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use sim::choice::{Fnv, mix};
 
-#[doc(hidden)]
-pub use crate::compat::consistent_hashing::*;
-
 /// Each member must own at least this percentage of its fair share, if that share is [`FAIR_KEYS`] keys or more.
 pub const MIN_PERCENT: u64 = 50;
 

@@ -26,8 +26,6 @@ use scenarios::building_blocks::Shape::{Full, Heavy, Middle, Small};
 use scenarios::{changes, fleets, histories, listed};
 use world::{Make, Names, figure, remote};
 
-#[doc(hidden)]
-pub use crate::compat::consistent_hashing::{LEAST_PERCENT, MOST_PERCENT};
 pub use contract::{
     FAIR_KEYS, MAX_CHANGES, MAX_KEY_BYTES, MAX_KEYS, MAX_MEMBERS, MAX_PERCENT, MAX_TOTAL_WEIGHT, MAX_WEIGHT,
     MIN_PERCENT, Member, Placement, bound, hash64,

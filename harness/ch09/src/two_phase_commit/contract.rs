@@ -9,12 +9,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Ask, Banking, BranchView, configs, coordinator, frozen};
-
-#[doc(hidden)]
-pub use crate::compat::two_phase_commit::*;
-
 /// The maximum number of branches in a bank.
 pub const MAX_BRANCHES: usize = 20;
 

@@ -5,9 +5,6 @@ use std::fmt;
 use harness::{NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use super::world::{Action, Broadcasting, correct};
-
 /// The longest time for which a node is slow or paused, in milliseconds.
 pub const PAUSE_MS: u64 = 400;
 

@@ -7,9 +7,6 @@ use serde::{Deserialize, Serialize};
 use shared_log::Replica;
 use store::{RequestId, Shard, Short};
 
-#[doc(hidden)]
-pub use crate::compat::coherent_store::*;
-
 // ANCHOR: request
 /// A group of replicas that share a log and hold some of the [shards](Shard).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

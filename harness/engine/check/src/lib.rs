@@ -41,7 +41,6 @@
 pub mod agreement;
 pub mod causality;
 pub mod commitment;
-mod compat;
 pub mod format;
 pub mod history;
 pub mod linearizability;

@@ -15,7 +15,7 @@ use crate::follow_up::{FollowUp, FollowUps};
 use crate::minimize::{Reduction, minimize};
 use crate::narration;
 use crate::plan::Plan;
-use crate::token::{RunId, Token, TokenError, digest};
+use crate::token::{RunId, Token, TokenError};
 use crate::trial::{Detail, Evidence, Experiment, Outcome, Resolved, RunProgress, Trial, Violation};
 
 /// How thoroughly to test.
@@ -392,8 +392,7 @@ fn resolve_token<'a, X: Experiment>(experiment: &'a X, token: &Token) -> Result<
     };
     let key = RunKey { crashes: crashes.clone(), ..RunKey::new(*seed, &token.check, *index) };
     let plan = key.plan(experiment);
-    // Older tokens have the digest of the schedule's text, so either digest is accepted.
-    if key.digest(experiment) != *drawn && digest(&plan) != *drawn {
+    if key.digest(experiment) != *drawn {
         return Err(TokenError::OtherVersion);
     }
     let kept = kept.clone().unwrap_or_else(|| (0..plan.entries.len()).collect());

@@ -15,7 +15,6 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
-mod compat;
 pub mod data;
 mod escapes;
 mod examine;
@@ -39,9 +38,6 @@ pub use token::{RunId, Token, TokenError};
 pub use trial::{
     Detail, Evidence, Experiment, Intervals, Outcome, Remark, Resolved, RunProgress, Trial, Verdict, Violation,
 };
-
-#[doc(hidden)]
-pub use compat::{Breach, Drawn, Look, Looked, Schedule, Step, examine_each, examine_these, name_of};
 
 /// Another way to look for a failure of the same promise.
 pub trait SearchEngine: Send + Sync + 'static {

@@ -3,21 +3,15 @@
 //! Values come from proptest's strategies, because that library is best at shrinking values. [`sim::Seed`] still
 //! chooses which value comes next, so that a token can replay it.
 
-use std::fmt;
-
-use proptest::strategy::{BoxedStrategy, Just, Strategy, ValueTree};
+use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use sim::{Seed, Trace};
 
 use crate::data;
-use crate::examine::{Failure, Finding, Options, RunKey, is_repeated};
+use crate::examine::{Failure, Finding, RunKey, is_repeated};
 use crate::narration;
-use crate::plan::Plan;
-use crate::token::{RunId, Token, TokenError, digest};
+use crate::token::{RunId, Token, TokenError};
 use crate::trial::{Evidence, Outcome, RunProgress, Trial, Verdict};
-
-#[doc(hidden)]
-pub use crate::compat::property::{chosen_first, examine_these};
 
 /// A promise about plain functions.
 pub trait Property {
@@ -34,9 +28,6 @@ pub trait Property {
     fn describe(&self, value: &<Self::Strategy as Strategy>::Value) -> String {
         format!("the value {value:#?}")
     }
-
-    /// How many cases are needed for a verdict.
-    fn cases(&self) -> u64;
 
     /// The evidence that must occur at least once, over all cases.
     fn needs(&self) -> &[&'static str];
@@ -114,10 +105,6 @@ impl<P: Property> PropertyRun<'_, P> {
         }
     }
 
-    fn digest_of_text(&self, drawn: &Value<P>) -> u32 {
-        digest(&Plan { setup: (), entries: vec![self.property.describe(drawn)] })
-    }
-
     fn failure(&self, key: &RunKey, drawn: &Value<P>, simplified: &Simplified<Value<P>>) -> Failure {
         Failure {
             schedule: key.run_id((!simplified.kept.is_empty()).then(|| simplified.kept.clone()), data::digest(drawn)),
@@ -125,21 +112,6 @@ impl<P: Property> PropertyRun<'_, P> {
             entries_before: 1,
             trace: Trace::default(),
         }
-    }
-}
-
-/// Tests a property and reports its progress at each [`RunProgress`]. Also returns the number of cases.
-pub fn examine<P: Property>(
-    run: &PropertyRun<'_, P>,
-    check: &str,
-    options: Options,
-    mut on_progress: impl FnMut(RunProgress),
-) -> (Finding, u64) {
-    let mut evidence = Evidence::default();
-    let indices: Vec<u64> = (0..options.schedules(run.property.cases())).collect();
-    match examine_schedules(run, check, options.seed, &indices, &mut evidence, &mut on_progress) {
-        (Finding::Holds, cases) => (Finding::given(&evidence, run.property.needs()), cases),
-        found => found,
     }
 }
 
@@ -179,8 +151,7 @@ pub fn replay<P: Property>(
     let key = RunKey::new(*seed, &token.check, *index);
     let strategy = run.property.strategy(*index);
     let drawn = value(&strategy, key.run_seed);
-    // Older tokens have the digest of the value's description, so either digest is accepted.
-    if data::digest(&drawn) != *digest && run.digest_of_text(&drawn) != *digest {
+    if data::digest(&drawn) != *digest {
         return Err(TokenError::OtherVersion);
     }
     let kept = kept.as_deref().unwrap_or_default();
@@ -194,22 +165,6 @@ pub fn replay<P: Property>(
 /// The digest of the value with this number.
 pub fn digest_of<P: Property>(property: &P, check: &str, seed: u64, index: u64) -> u32 {
     data::digest(&value(&property.strategy(index), RunKey::new(seed, check, index).run_seed))
-}
-
-/// The strategy of a case. Scripted cases have the first numbers, one each. The cases after them are generated from
-/// `rest`.
-///
-/// A scripted case is a value that random generation would not find: an edge case, or the value that triggers the
-/// classic bug. It is not shrunk.
-pub fn scripted_first<V: Clone + fmt::Debug + 'static>(
-    index: u64,
-    scripted: Vec<V>,
-    rest: impl FnOnce() -> BoxedStrategy<V>,
-) -> BoxedStrategy<V> {
-    match usize::try_from(index).ok().and_then(|index| scripted.into_iter().nth(index)) {
-        Some(value) => Just(value).boxed(),
-        None => rest(),
-    }
 }
 
 /// How many simplifications are tried before the best value so far is reported.
@@ -285,14 +240,6 @@ mod tests {
         let strategy = proptest::collection::vec(0u32..1000, 0..20);
         assert_eq!(value(&strategy, Seed::new(3)), value(&strategy, Seed::new(3)));
         assert_ne!(value(&strategy, Seed::new(3)), value(&strategy, Seed::new(4)));
-    }
-
-    #[test]
-    fn scripted_cases_come_first_and_then_what_is_drawn() {
-        let case = |index| scripted_first(index, vec![7u32, 8], || (100u32..200).boxed());
-        let drawn: Vec<u32> = (0..3).map(|index| value(&case(index), Seed::new(1))).collect();
-        assert_eq!(drawn[..2], [7, 8]);
-        assert!((100..200).contains(&drawn[2]));
     }
 
     #[test]

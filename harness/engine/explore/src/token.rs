@@ -12,14 +12,7 @@ use std::str::FromStr;
 use intake::excerpt;
 use report::token::{self as grammar, Crash, Lowered, Parts};
 use sim::NodeId;
-use sim::choice::Fnv;
 use sim::crash_point::CrashPoint;
-
-use crate::escapes;
-use crate::plan::Plan;
-
-#[doc(hidden)]
-pub use crate::compat::Schedule;
 
 /// `exercise/check@schedule`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -130,7 +123,7 @@ impl FromStr for Token {
 }
 
 fn parse(text: &str) -> Option<Token> {
-    let Parts { exercise, check, schedule } = grammar::parts(text)?;
+    let Parts { exercise, check, schedule } = grammar::parse(text)?;
     let schedule = match schedule {
         grammar::Schedule::Spelled(steps) => RunId::Spelled(steps.to_owned()),
         grammar::Schedule::Drawn { seed, index, crashes, kept, digest, lowered } => RunId::Drawn {
@@ -167,17 +160,6 @@ fn format_indices(indices: &[usize]) -> String {
         few => few.iter().map(usize::to_string).collect::<Vec<_>>().join("-"),
     };
     in_a_row.map(write).collect::<Vec<_>>().join("-")
-}
-
-/// Identifies a schedule by its text. The tokens of versions 0.1.0 and 0.2.0 have this digest.
-pub fn digest<S: fmt::Debug, E: fmt::Display>(plan: &Plan<S, E>) -> u32 {
-    let mut hash = Fnv::new();
-    hash.bytes(escapes::fixed(format!("{:?}", plan.setup)).as_bytes());
-    for entry in &plan.entries {
-        hash.bytes(escapes::fixed(entry.to_string()).as_bytes());
-        hash.bytes(b"\n");
-    }
-    (hash.finish() >> 32) as u32
 }
 
 #[cfg(test)]

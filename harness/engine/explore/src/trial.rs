@@ -10,7 +10,6 @@ use sim::crash_point::CrashPoint;
 use sim::{EventId, Lane, Seed, Trace};
 
 use crate::plan::Plan;
-use crate::token;
 
 /// The test of one promise.
 ///
@@ -19,7 +18,7 @@ use crate::token;
 /// depend on nothing else.
 pub trait Experiment {
     /// A fault or a step of the workload. Its [`fmt::Display`] is read by learners.
-    type Entry: Clone + fmt::Display;
+    type Entry: Clone + fmt::Debug + fmt::Display;
     /// The configuration of a schedule: policies, sizes.
     type Setup: Clone + fmt::Debug;
 
@@ -82,10 +81,9 @@ pub trait Experiment {
         None
     }
 
-    /// Identifies a schedule in a token. The default hashes its text. [`Plan::digest`] hashes its data, and so survives
-    /// a change of wording.
+    /// Identifies a schedule in a token. The default hashes its data, so a token survives a change of wording.
     fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
-        token::digest(plan)
+        plan.digest()
     }
 }
 

@@ -23,7 +23,6 @@
 
 mod canvas;
 pub mod chart;
-mod compat;
 pub mod diagram;
 mod disks;
 pub mod explain;

@@ -6,9 +6,6 @@
 //! contract at hand quote the item. The JSON and stored results have no other field for it, so its form is a format: only
 //! this module writes and reads it.
 
-#[doc(hidden)]
-pub use crate::compat::{cited, citing};
-
 const OPENING: &str = " (fine print: ";
 
 /// The text of the expected behaviour, with a reference to the item of this title.

@@ -49,7 +49,6 @@
 //! - `render::diagram::lane_names` recognises a node by a lane's name such as `n1`.
 //! - The `world` of an async exercise recognises a service by a lane's name such as `bank`.
 
-mod compat;
 pub mod coverage;
 pub mod debug_text;
 pub mod fine_print;
@@ -70,9 +69,6 @@ pub mod verdict;
 pub use summary::{ChapterResult, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 pub use text::{Span, Style, Text};
 pub use verdict::{CheckResult, CheckStatus, Counterexample, Screen, UNDECIDED};
-
-#[doc(hidden)]
-pub use crate::compat::USUAL_SEED;
 
 /// The default seed from which schedules are generated. Everybody is judged with it.
 pub const DEFAULT_SEED: u64 = 1;

@@ -23,9 +23,6 @@
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::{Broken, Cuts, Judged, MOST_MOVES, MOST_MS, Made, check, kept};
-
 /// The maximum length of a run, in milliseconds. Only the run of a failure may be longer, as long as there are no
 /// moves.
 pub const MAX_MS: u64 = 60_000;

@@ -8,9 +8,6 @@
 
 use std::fmt;
 
-#[doc(hidden)]
-pub use crate::compat::{MOST_BYTES, MOST_PLACES, parts};
-
 /// The length of the longest token, in bytes. That of a play with all its moves is a few thousand.
 pub const MAX_BYTES: usize = 1 << 20;
 

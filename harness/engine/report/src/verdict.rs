@@ -135,9 +135,6 @@ pub struct Counterexample {
 /// then in the code for any stage.
 pub const WITHOUT_A_CRASH: &str = "The promises hold even without a crash";
 
-#[doc(hidden)]
-pub use crate::compat::TITLE_OF_PANIC;
-
 /// The parts of a story that only a screen needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Screen {

@@ -43,7 +43,6 @@ mod adversary;
 mod adversary_search;
 mod board;
 mod cache;
-mod compat;
 mod coverage;
 mod exchange;
 mod frontier;
@@ -83,9 +82,6 @@ pub use random_walks::{RandomWalks, WalkKind};
 pub use settings::Settings;
 pub use small::{About, At, Bounds, Poll, Recovery, SmallCluster};
 pub use walk::{Blame, Oracle, Suspect, Walk, WalkResult};
-
-#[doc(hidden)]
-pub use compat::{Calm, Ploy, Runs, Small, Tour, Tours, Went, contest, look};
 
 /// Searches all runs of a small cluster for one that breaks `rule`.
 pub fn exhaustive<X: Protocol, R: Monitor<X>>(

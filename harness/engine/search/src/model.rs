@@ -155,7 +155,7 @@ impl<X: Protocol, R: Monitor<X>> TypedModel<X, R> {
         };
         let request_nodes = small.requests.iter().map(|(at, _)| allowed_nodes(at)).collect();
         let mut requests: Vec<Vec<u8>> = small.requests.iter().map(|(_, request)| request.to_bytes()).collect();
-        let recovery = small.recovery().map(|recovery| {
+        let recovery = small.recovery.as_ref().map(|recovery| {
             requests.extend(recovery.request.iter().map(|(_, request)| request.to_bytes()));
             RecoveryPhase {
                 within_us: recovery.within_ms * 1_000,

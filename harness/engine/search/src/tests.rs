@@ -9,7 +9,6 @@ mod false_alarms;
 mod gaps;
 mod lock;
 mod merging;
-mod released_names;
 mod same_run;
 mod to_itself;
 mod tokens;

@@ -8,9 +8,6 @@
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
-#[doc(hidden)]
-pub use crate::compat::Choice;
-
 /// The random number generator, also for the learner's code: seeded, `Clone`, the same on every machine.
 pub type Random = rand_pcg::Pcg64;
 

@@ -13,9 +13,6 @@ use crate::disk::{Disk, Keep, Write};
 use crate::fault::{Fault, When};
 use crate::node_id::NodeId;
 
-#[doc(hidden)]
-pub use crate::compat::Passed;
-
 /// A crash of a node just before one of its syncs. The node restarts at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CrashPoint {

@@ -5,9 +5,6 @@ use std::hash::{BuildHasherDefault, Hash, Hasher};
 
 use crate::choice::mix;
 
-#[doc(hidden)]
-pub use crate::compat::Quick;
-
 /// A table for millions of lookups.
 pub type Map<K, V> = HashMap<K, V, BuildHasherDefault<FastHasher>>;
 

@@ -19,9 +19,6 @@ use crate::figure::Figure;
 use crate::node_id::NodeId;
 use crate::upkeep::LogMessage;
 
-#[doc(hidden)]
-pub use crate::compat::Moment;
-
 /// Refers to a value that stays with the processes: a message, a request, an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Handle(pub u32);

@@ -32,7 +32,6 @@ pub mod calls;
 pub mod choice;
 mod clock;
 pub mod codec;
-mod compat;
 pub mod crash_point;
 mod describe;
 pub mod digest;
@@ -90,6 +89,3 @@ pub use report::picture;
 pub use swarm::Swarm;
 pub use trace::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
 pub use world::{Happening, NodeSetup, Setup, What, World};
-
-#[doc(hidden)]
-pub use crate::compat::{Choice, Place, in_words};

@@ -27,9 +27,6 @@ use crate::upkeep::LogMessage;
 
 pub use server::NodeServer;
 
-#[doc(hidden)]
-pub use crate::compat::Line;
-
 /// A connection to a process that serves commands.
 pub trait Connection {
     /// Sends a command and waits for the answer. Does not return if the process panics or ends.

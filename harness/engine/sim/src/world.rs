@@ -23,9 +23,6 @@ use crate::past::Past;
 use crate::trace::{EventId, Lane, Tone, Trace};
 use crate::trigger::Trigger;
 
-#[doc(hidden)]
-pub use crate::compat::Place;
-
 /// A node of a world, before the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeSetup {

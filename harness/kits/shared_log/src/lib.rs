@@ -16,7 +16,6 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
-mod compat;
 mod either;
 pub mod layers;
 mod node;

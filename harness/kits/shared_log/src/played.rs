@@ -24,9 +24,6 @@ use crate::node::{Ask, Group, Told};
 use crate::replica::{Index, LEASE_MS, Standing};
 use crate::tail::Tail;
 
-#[doc(hidden)]
-pub use crate::compat::{Reign, Words};
-
 /// How often a leader asks for confirmation, and how soon a message that may be lost is resent, in milliseconds.
 const HEARTBEAT_MS: u64 = 50;
 

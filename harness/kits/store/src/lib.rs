@@ -6,13 +6,9 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
-mod compat;
 mod request;
 pub mod retrying;
 mod shards;
 
 pub use request::{Operation, Request, RequestId, Short};
 pub use shards::{Assignment, SHARDS, Shard, shard_of};
-
-#[doc(hidden)]
-pub use compat::patient;

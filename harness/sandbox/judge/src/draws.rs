@@ -40,7 +40,7 @@ fn line_of_search(exercise: &Exercise, check: &str, search: &str) -> Option<Stri
 }
 
 fn line_of_play(exercise: &Exercise) -> Option<String> {
-    Some(format!("{} play {:08x}", exercise.id, exercise.playable.as_ref()?.start(None).ok()?.data_digest()))
+    Some(format!("{} play {:08x}", exercise.id, exercise.playable.as_ref()?.start(None).ok()?.digest()))
 }
 
 /// A recorded line as it would be written today.

@@ -60,7 +60,7 @@ fn main() -> ExitCode {
         return ExitCode::FAILURE;
     };
     let (workers, args) = workers::Workers::from_args(std::env::args().skip(1));
-    harness::remote::start_from(Box::new(workers));
+    harness::remote::set_worker_pool(Box::new(workers));
     grade::with_frames(exercises(), nonce, args.into_iter())
 }
 

@@ -138,22 +138,3 @@ fn the_extreme_scenarios_get_the_same_limits() {
     let allowed = Weights::LIMITS.allowed::<Weights>();
     assert_eq!((allowed.run_ms, allowed.pause_ms), (100, 0));
 }
-
-#[test]
-fn the_released_names_of_the_verbs_write_the_same_schedule() {
-    let released = script(2, |script, node| {
-        script.ask_often(1, 2, 3);
-        script.crash_when(node, When::BeforeSync(1), None);
-        script.restart(&[node], 4, -5);
-        script.jump(node, 6);
-        script.freeze(7);
-    });
-    let current = script(2, |script, node| {
-        script.ask_repeatedly(1, 2, 3);
-        script.crash_keeping_any(node, When::BeforeSync(1), None);
-        script.crash_and_restart(&[node], 4, -5);
-        script.jump_clock(node, 6);
-        script.freeze_clock_for(7);
-    });
-    assert_eq!(format!("{released:?}"), format!("{current:?}"));
-}

@@ -6,7 +6,8 @@ use report::{CheckResult, CheckStatus};
 use serde::{Deserialize, Serialize};
 use sim::{Context, Fault, Local, NodeId, Process, Protocol, Span, When};
 
-use crate::exercise::{CheckTask, Draw, Exercise, Promise};
+use crate::exercise::table::{promise, runs};
+use crate::exercise::{CheckTask, Draw, Exercise};
 use crate::processes::*;
 
 /// How a node keeps the last number that it has given out.
@@ -112,10 +113,13 @@ fn numbers_grow(history: &History<Dispensing>) -> Verdict {
 macro_rules! exercise {
     ($design:expr, $name:expr, $restarts:expr) => {{
         let draw = |_: &mut Draw| schedule($restarts);
-        let promise =
-            Promise { name: $name, schedules: 20, needs: &[], draw, judge: |history, _| numbers_grow(history) };
+        let check = promise::<Clients<Dispensing>>($name, |history, _| numbers_grow(history), &[]).random(
+            "requests",
+            runs(20),
+            draw,
+        );
         let nodes: Nodes<Dispensing> = |_| Box::new(Local::<Dispensing, Dispenser>::new(vec![$design], |_| ()));
-        Exercise::in_world("ch02", "numbers", Clients { nodes }, vec![promise])
+        Exercise::from_table("ch02", "numbers", Clients { nodes }, vec![check])
     }};
 }
 

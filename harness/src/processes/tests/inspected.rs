@@ -39,8 +39,8 @@ fn result_and_page(behaviour: Behaviour) -> (CheckResult, String) {
     let judge = |answers: &u32, _: &mut Evidence| {
         if *answers == 0 { Ok(()) } else { Err(explore::Violation::new("an answer", "", "")) }
     };
-    let promise = Promise { name: "it_answers", schedules: 1, needs: &[], draw, judge };
-    let exercise = Exercise::in_world("ch02", "zoo", TestCluster(behaviour), vec![promise]);
+    let check = promise("it_answers", judge, &[]).scripted("one_request", runs(1), draw);
+    let exercise = Exercise::from_table("ch02", "zoo", TestCluster(behaviour), vec![check]);
     let ask = CheckTask::Examine(Options::default());
     let result = exercise.checks[0]
         .run_and_report(

@@ -19,7 +19,8 @@ use serde::{Deserialize, Serialize};
 use sim::host::Host;
 use sim::{Context, Fault, Local, NodeId, Process, Protocol, Seed, What, World};
 
-use crate::exercise::{CheckTask, Draw, Exercise, Promise};
+use crate::exercise::table::{promise, runs};
+use crate::exercise::{CheckTask, Draw, Exercise};
 use crate::processes::*;
 
 /// A node's reaction to a request.
@@ -131,7 +132,7 @@ impl Process for TestNode {
 }
 
 /// The only entry: n1 gets a request.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 struct Asked;
 
 impl fmt::Display for Asked {
@@ -170,17 +171,13 @@ impl Cluster for TestCluster {
 
 /// The result of a check of three such nodes. Its rule accepts every run, but a pass needs at least one answer.
 fn verdict(behaviour: Behaviour) -> CheckResult {
-    let promise = Promise {
-        name: "it_answers",
-        schedules: 3,
-        needs: &["it answers"],
-        draw: |_: &mut Draw| Plan { setup: (), entries: vec![Asked] },
-        judge: |answers: &u32, evidence: &mut Evidence| {
-            evidence.count_many("it answers", u64::from(*answers));
-            Ok(())
-        },
+    let draw = |_: &mut Draw| Plan { setup: (), entries: vec![Asked] };
+    let rule = |answers: &u32, evidence: &mut Evidence| {
+        evidence.count_many("it answers", u64::from(*answers));
+        Ok(())
     };
-    let exercise = Exercise::in_world("ch02", "zoo", TestCluster(behaviour), vec![promise]);
+    let check = promise("it_answers", rule, &["it answers"]).scripted("one_request", runs(3), draw);
+    let exercise = Exercise::from_table("ch02", "zoo", TestCluster(behaviour), vec![check]);
     exercise.checks[0].run(&exercise, &CheckTask::Examine(Options::default()), &mut |_| {})
 }
 

@@ -26,13 +26,14 @@ dir = "two"
 [[chapter.exercise]]
 id = "vote"
 title = "V"
+kind = "nodes"
 hints = ["a", "b", "c"]
 checks = [{ name = "one_wins", points = 1 }, { name = "all_agree", points = 2 }]
 "#;
 
 const STUB: &str = "fn f() { todo!() }";
 
-const FILES: [(&str, &str); 14] = [
+const FILES: [(&str, &str); 13] = [
     ("course.toml", COURSE),
     ("lessons/book.toml", "[book]\ntitle = \"T\"\n"),
     (
@@ -49,7 +50,6 @@ const FILES: [(&str, &str); 14] = [
     ),
     ("harness/ch01/src/ring/stub.rs", STUB),
     ("harness/ch02/src/vote/stub.rs", STUB),
-    ("harness/ch02/src/vote/playground.rs", ""),
     ("exercises/one/src/ring.rs", STUB),
     ("exercises/two/src/vote.rs", STUB),
     ("secret.txt", "not for a browser"),

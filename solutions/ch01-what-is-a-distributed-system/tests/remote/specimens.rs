@@ -8,8 +8,8 @@ use async_trait::async_trait;
 use ch01::flaky_rpc::{Attempt, CallError, Charge, IdempotencyKey, Policy, Receipt, RpcClient, Transport};
 use ch01_solutions as solutions;
 use harness::Random;
-use harness::exercise::{Ask, Exercise};
-use harness::panics::Gone;
+use harness::exercise::{CheckTask, Exercise};
+use harness::panics::WorkerGone;
 use harness::serve::{Service, answer};
 
 /// Code to be judged, in both forms.
@@ -99,10 +99,10 @@ impl Specimen {
         *crate::workers::NAME.lock().expect("nobody panics with it") = self.name;
         let checks = exercise.checks.iter().take(self.checks);
         let verdict = |check: &harness::exercise::BoundPromise| {
-            let run = || check.run(&exercise, &Ask::Examine(Default::default()), &mut |_| {});
+            let run = || check.run(&exercise, &CheckTask::Examine(Default::default()), &mut |_| {});
             match catch_unwind(AssertUnwindSafe(run)) {
                 Ok(result) => format!("{}: {} {}", result.name, result.status.as_str(), result.message),
-                Err(gone) => format!("{:?}", gone.downcast::<Gone>().expect("nothing else ends a check")),
+                Err(gone) => format!("{:?}", gone.downcast::<WorkerGone>().expect("nothing else ends a check")),
             }
         };
         checks.map(verdict).collect()

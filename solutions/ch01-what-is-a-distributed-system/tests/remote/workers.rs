@@ -31,7 +31,7 @@ pub fn works() -> bool {
 
 /// Has workers started, from now on.
 pub fn open() {
-    remote::start_from(Box::new(Workers(None)));
+    remote::set_worker_pool(Box::new(Workers(None)));
 }
 
 struct Workers(Option<Child>);

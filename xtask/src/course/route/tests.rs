@@ -142,7 +142,7 @@ impl Learner {
         let (standing, _) = progress::record(root, course, &Sources::now(root, course), &recorded);
         let request = Request { stops: true, ..Request::new(selection, Source::Exercises) };
         match &followed {
-            Some(followed) => show::syllabus::summary(&self.context, &request, &summary, &standing, followed),
+            Some(followed) => show::summary_on_a_syllabus(&self.context, &request, &summary, &standing, followed),
             None => show::summary(&self.context, &request, &summary, Some(&standing)),
         }
     }

@@ -12,7 +12,7 @@ use super::prose::Writer;
 use super::rust::{self, Item};
 use super::{include, nodes, practice, question, stages};
 use crate::course::contract::{self, FINE_PRINT};
-use crate::course::{Course, Exercise, LESSONS, Staged, checkout, library, repository};
+use crate::course::{Course, Exercise, LESSONS, Staged, checkout, repository};
 
 /// The lessons of a checkout.
 #[derive(Debug)]
@@ -87,8 +87,7 @@ impl<'a> Lessons<'a> {
 
     /// The same piece by piece, for messages that name a line.
     pub fn pieces(&self, page: &str, markdown: &str) -> Vec<Piece> {
-        let markdown = library::with_current_paths(markdown);
-        let mut parts = self.parts(page, &markdown);
+        let mut parts = self.parts(page, markdown);
         if self.medium == Medium::Terminal {
             parts.sort_by_key(|(_, part)| matches!(part, Part::FinePrint(_)));
         }

@@ -8,8 +8,6 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::course::library;
-
 /// mdBook stops here too. A file that includes itself ends at this depth.
 pub const MAX_DEPTH: usize = 10;
 
@@ -151,7 +149,7 @@ fn split_at_directive(text: &str) -> Option<(&str, &str, &str)> {
 
 fn include(target: &str, at: &Location, depth: usize, on_flaw: &mut OnFlaw<'_>) -> Vec<Line> {
     let target @ Target { path, part } = Target::of(target);
-    let file = at.file.parent().unwrap_or(Path::new(".")).join(library::with_current_paths(path));
+    let file = at.file.parent().unwrap_or(Path::new(".")).join(path);
     let text = match depth {
         MAX_DEPTH.. => Err(Flaw::TooDeep),
         _ => fs::read_to_string(&file).map_err(|error| Flaw::Unreadable(error.to_string())),

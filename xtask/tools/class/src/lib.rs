@@ -41,7 +41,6 @@ pub mod assignment;
 pub mod backend;
 pub mod cli;
 pub mod command;
-mod compat;
 pub mod compile;
 pub mod course;
 mod destinations;

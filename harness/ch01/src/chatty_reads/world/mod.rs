@@ -92,10 +92,6 @@ impl World for Callers {
         // An entry without a `start_ms` begins at 0 ms, as far as shrinking is concerned.
         Some(story::step(entry, self.start_ms(entry).unwrap_or(0)))
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// One operation of the workload. The variants of [`Entry`] with the same names describe them.

@@ -78,10 +78,6 @@ impl World for Cloud {
         };
         (text != entry.to_string()).then_some(Resolved::Fired { at_ms, text, is_ignored: false })
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// Creates the planner, runs the earlier queries, then the main query and those beside it, and collects the history.

@@ -125,10 +125,6 @@ impl World for Internet {
             History { steps, calls }
         })
     }
-
-    fn digest(&self, schedule: &Schedule) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// Asks the program about these mails, and waits for at most `MAX_CALL_MS`.

@@ -91,10 +91,6 @@ impl World for Bank {
         };
         Some(Resolved::Fired { at_ms, text: format!("{entry:#}"), is_ignored: false })
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// Whether a client has sent an attempt during that time.

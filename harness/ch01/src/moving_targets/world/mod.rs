@@ -92,10 +92,6 @@ impl World for Fleet {
             Entry::RegistryDown { .. } => None,
         }
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// Whether an attempt was sent to the instance during that time.

@@ -57,10 +57,6 @@ impl World for Datacenter {
         let limit_ms = limit_ms(&schedule) + quiet_period_ms(&schedule.setup.policy) + 1_000;
         play(seed, limit_ms, trace, |async_run| run_schedule(self.make, seed, schedule, async_run))
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// The time after which a job is taken to hang.

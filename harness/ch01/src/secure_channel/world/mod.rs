@@ -60,10 +60,6 @@ impl World for ChannelWorld {
         let schedule = schedule.clone();
         play(seed, limit_ms(&schedule), trace, |async_run| run_schedule(self.make, schedule, async_run))
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// A limit on virtual time that no run should reach. The driver gives up on each call that hangs after

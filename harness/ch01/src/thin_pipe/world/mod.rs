@@ -86,10 +86,6 @@ impl World for Pipe {
             _ => None,
         }
     }
-
-    fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {
-        schedule.digest()
-    }
 }
 
 /// Drives both ends of the link until the stream is over.

@@ -23,7 +23,7 @@ pub fn correct_verdict(history: &[Operation]) -> CorrectVerdict {
             let order = found.keys.into_iter().flatten().map(|id| indexes[id.0]).collect();
             CorrectVerdict::Linearizable(order)
         }
-        Verdict::NotLinearizable(why) => CorrectVerdict::NotLinearizable(why.in_words()),
+        Verdict::NotLinearizable(why) => CorrectVerdict::NotLinearizable(why.describe()),
         Verdict::Undecided { steps } => unreachable!("histories are made so that they can be judged: {steps} steps"),
     }
 }

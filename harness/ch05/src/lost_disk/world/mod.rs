@@ -15,8 +15,7 @@ use harness::short_run::Stages;
 use sim::Protocol;
 
 use super::contract::{Answer, Config, MAX_CRASHES, MAX_LOST_DISKS, MAX_PAUSE_MS, Operation, Request, RequestId};
-use crate::quorum_register::contract::Registering;
-use crate::quorum_register::world::{given, wanted};
+use crate::quorum_register::world::{Registering, given, wanted};
 use budget::Usage;
 
 /// The range of `round_trip_ms` in a node's configuration.

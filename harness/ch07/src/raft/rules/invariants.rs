@@ -132,8 +132,7 @@ impl Step<'_> {
             violation.happened.insert_str(0, "after a crash inside a handler, ");
         }
         let of_raft = if is_damaged { Some(names::MEMORY) } else { violation.promise };
-        let by_invariant = X::promise(if is_damaged { Invariant::Memory } else { invariant }, before, self.view);
-        let promise = by_invariant.or(of_raft.map(|of_raft| X::own_title(of_raft, before, self.view)));
+        let promise = of_raft.map(|of_raft| X::own_title(of_raft, before, self.view));
         Violation { promise, ..violation }
     }
 

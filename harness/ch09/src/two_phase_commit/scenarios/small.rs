@@ -57,7 +57,7 @@ fn bank(accounts: &[u32], bounds: Bounds) -> SmallCluster<Banking> {
 /// Adds a transfer after the last fault. Finds nodes that don't recover well enough to commit it.
 pub fn with_final_transfer(cluster: SmallCluster<Banking>) -> SmallCluster<Banking> {
     let request = Some((COORDINATOR_INDEX, request(SECOND_CLIENT, ACCOUNT + 1)));
-    let Some(&Recovery { within_ms, .. }) = cluster.recovery() else { return cluster };
+    let Some(Recovery { within_ms, .. }) = cluster.recovery else { return cluster };
     cluster.with_recovery(Recovery { within_ms, request })
 }
 

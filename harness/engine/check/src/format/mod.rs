@@ -28,9 +28,6 @@ pub use map::map;
 pub use register::register;
 pub use transactions::transactions;
 
-#[doc(hidden)]
-pub use crate::compat::{MOST_DEPTH, MOST_OPERATION_MIB};
-
 /// How large a file with a history may be.
 pub const LIMIT: intake::Limit = intake::Limit { what: "a history", size_mib: 1024 };
 

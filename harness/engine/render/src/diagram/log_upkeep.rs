@@ -11,9 +11,6 @@ use sim::{EventId, Kind, Lane, MessageId, Trace};
 use super::idle::handlers;
 use super::selection::message_of;
 
-#[doc(hidden)]
-pub use crate::compat::log_labels::*;
-
 /// The events of the log's upkeep: its timers and messages, unless a message is lost, or one of them makes a node do
 /// something other than send messages of the log. It is empty for a run without that log.
 pub fn events(trace: &Trace) -> BTreeSet<EventId> {

@@ -107,9 +107,6 @@ pub use states::{node_state, node_states};
 pub use steps::{StepDiagram, Steps, TimedSteps, loops, step_count, step_diagram};
 pub use view::{Focus, Needs, Outline, View};
 
-#[doc(hidden)]
-pub use crate::compat::{diagrams_by_cause, held, in_sizes, of_a_miss, sizes_that_show};
-
 /// Draws `trace`, or the part of it that `view` asks for. Without events the text is empty.
 ///
 /// # Panics

@@ -43,9 +43,6 @@ pub const INSPECTOR_JS: &str = concat!(
     include_str!("inspector.js")
 );
 
-/// The style of what [`INSPECTOR_JS`] draws.
-pub const INSPECTOR_CSS: &str = concat!(include_str!("picture.css"), include_str!("inspector.css"));
-
 /// No page is larger than this.
 pub const MAX_BYTES: usize = 1_900_000;
 

@@ -14,7 +14,9 @@ fn assert_partial((text, gaps): (String, Vec<Gap>), gap: Gap, reason: &str) {
 }
 
 fn about(about: About, small: SmallCluster<Toy>) -> SmallCluster<Toy> {
-    SmallCluster { bounds: Bounds { about, ..small.bounds }, ..small }
+    let mut bounds = small.bounds;
+    bounds.about = about;
+    SmallCluster { bounds, ..small }
 }
 
 #[test]

@@ -25,9 +25,6 @@ pub use crate::describe::{MAX_TEXT_BYTES, Memory, Probe, WithoutDebug, is_descri
 use crate::event::EventId;
 pub use crate::figure::Figure;
 
-#[doc(hidden)]
-pub use crate::compat::is_looking;
-
 /// How many events [`near`] records before and after the given event.
 const EVENTS_BEFORE: u32 = 1_500;
 const EVENTS_AFTER: u32 = 300;

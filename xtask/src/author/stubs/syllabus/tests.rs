@@ -15,6 +15,7 @@ const COURSE: &str = r#"
     [[chapter.exercise]]
     id = "log"
     title = "A log"
+    kind = "nodes"
     checks = [
       { name = "a", points = 1, stage = "elect" },
       { name = "b", points = 1, stage = "copy" },
@@ -32,7 +33,6 @@ fn course(name: &str, weeks: &[(&str, &str)]) -> Scratch {
     let scratch = Scratch::new(name);
     let words = |count: usize| "word ".repeat(count);
     scratch.write("course.toml", COURSE);
-    scratch.write("harness/ch01/src/log/mod.rs", "from_node_table(");
     for guide in ["introduction", "async", "processes", "play"] {
         scratch.write(format!("{LESSONS}/{guide}.md"), words(100));
     }

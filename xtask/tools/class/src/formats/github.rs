@@ -15,9 +15,6 @@ use crate::formats::items::{Item, by_stage};
 use crate::model::{Graded, label};
 use crate::plain;
 
-#[doc(hidden)]
-pub use crate::compat::MOST_ERRORS;
-
 mod markdown;
 
 pub use markdown::{SUMMARY_BYTES, summary};

@@ -3,7 +3,6 @@
 //! `elections`, `replication` and `restarts` have the scenarios that the exercises which build on Raft use too.
 //! Their faults are written with [`harness::simulation::at`], and their commands with [`clients_at`].
 
-mod compat;
 pub mod elections;
 pub mod replication;
 pub mod restarts;
@@ -18,8 +17,6 @@ use rand::seq::SliceRandom;
 use sim::Swarm;
 use sim::swarm::Kind;
 
-#[allow(unused_imports)]
-pub use self::compat::{FOR_GOOD_MS, ask, ask_leader, at, crash, lose};
 pub use self::verbs::{clients_at, cluster_of, fault_at};
 pub use crate::raft::contract::{ELECTION_MS, MEND_MS};
 pub use crate::raft::world::NARROW_FROM_MS;

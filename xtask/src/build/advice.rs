@@ -43,6 +43,8 @@ enum Mistake {
     TaskBorrows,
     FutureMovedInLoop,
     ValueMovedInLoop,
+    CollectionNotImported,
+    HasherNotImported,
     StateWithoutHash,
     JoinOfNonStrings,
     ContextInItsOwnArguments,
@@ -104,6 +106,7 @@ impl Mistake {
         awaits::mistake(message, source)
             .or_else(|| ownership::mistake(message, source))
             .or_else(|| about_sharing(message, &source.code))
+            .or_else(|| about_imports(message))
             .or_else(|| about_hash(message))
             .or_else(|| about_calls(message))
     }
@@ -118,6 +121,23 @@ impl Mistake {
             _ => None,
         };
         better.or(message.locations.first().copied())
+    }
+}
+
+/// Some releases of rustc suggest imports only from the real standard library. A learner's crate has these two modules from
+/// `seeded_std`.
+fn about_imports(message: &Message<'_>) -> Option<Mistake> {
+    let is_unknown =
+        ["cannot find", "failed to resolve", "expected trait"].iter().any(|it| message.title.starts_with(it));
+    if !is_unknown || message.says("consider importing") {
+        return None;
+    }
+    match message.quoted_after("")? {
+        "HashMap" | "HashSet" | "BTreeMap" | "BTreeSet" | "VecDeque" | "BinaryHeap" | "LinkedList" => {
+            Some(Mistake::CollectionNotImported)
+        }
+        "Hash" | "Hasher" | "DefaultHasher" | "BuildHasher" | "RandomState" => Some(Mistake::HasherNotImported),
+        _ => None,
     }
 }
 

@@ -22,6 +22,8 @@ const ALL: [Mistake; 22] = [
     Mistake::TaskBorrows,
     Mistake::FutureMovedInLoop,
     Mistake::ValueMovedInLoop,
+    Mistake::CollectionNotImported,
+    Mistake::HasherNotImported,
     Mistake::StateWithoutHash,
     Mistake::JoinOfNonStrings,
     Mistake::ContextInItsOwnArguments,
@@ -121,6 +123,17 @@ fn what_calls_share_needs_a_lock_that_is_not_held_while_they_wait() {
         }";
     let (source, compiler) = compiled("advice-shared", program);
     has_the_notes_that_it_names(&source, &compiler);
+}
+
+#[test]
+fn a_missing_import_gets_a_note_only_if_rustc_suggests_none() {
+    let program = "mod bare {\nstruct Node(HashMap<u8, u8>); // CollectionNotImported
+        fn f() { BTreeSet::new(); } // CollectionNotImported
+        fn g(_: impl Hasher) {} // HasherNotImported
+        fn h(_: Hashed) {}\n}";
+    let (source, compiler) = compiled("advice-imports", program);
+    assert_eq!(notes(&compiler, &source), [""; 0]);
+    has_the_notes_that_it_names(&source, &compiler.replace("consider importing", ""));
 }
 
 #[test]

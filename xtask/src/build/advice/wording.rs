@@ -86,6 +86,13 @@ impl Mistake {
                  before the loop, and pass a `.clone()` of it each time. Leave the call in the loop, even if rustc \
                  suggests moving it out: it would be made only once."
             }
+            Mistake::CollectionNotImported => {
+                "import this type from `std::collections` at the top of the file, as in \
+                 `use std::collections::{BTreeMap, HashMap};`."
+            }
+            Mistake::HasherNotImported => {
+                "import this name from `std::hash` at the top of the file, as in `use std::hash::{Hash, Hasher};`."
+            }
             Mistake::StateWithoutHash => {
                 "a node's state and its timers must be `Hash`, so that the checks can recognise a state that they have \
                  seen. Add `Hash` to the type's `#[derive(…)]`."

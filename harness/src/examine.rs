@@ -121,13 +121,7 @@ impl BoundPromise {
                 (finding, more) => return found(source, finding, schedules + more),
             }
         }
-        let warnings = evidence.warnings().collect();
-        CheckRun {
-            search_summary: searched.join("; "),
-            searches,
-            warnings,
-            ..CheckRun::of((Finding::Holds, schedules))
-        }
+        CheckRun { search_summary: searched.join("; "), searches, ..CheckRun::of((Finding::Holds, schedules)) }
     }
 
     /// The name of a scenario of `source` within this check.
@@ -279,7 +273,6 @@ impl BoundPromise {
             }
         };
         check_run.searches.drain(..).map(tell::Interim::Searched).for_each(&mut *on_interim);
-        check_run.warnings.drain(..).map(tell::Interim::Warned).for_each(&mut *on_interim);
         on_progress(RunProgress::Drawing);
         if exercise.is_project()
             && let Finding::NotDeterministic(failure) = &mut check_run.finding

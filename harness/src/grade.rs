@@ -260,9 +260,6 @@ fn report_interim(reporter: &Reporter, request: &Request, interim: Interim) {
             reporter.forward_prints(&remote::take_prints());
             reporter.send_optional(&OptionalFrame::Undrawn(result));
         }
-        Interim::Warned(text) if request.reports_verdict_first => {
-            reporter.send_optional(&OptionalFrame::Warned(text.to_owned()));
-        }
         _ => {}
     }
 }

@@ -71,8 +71,6 @@ pub(crate) struct CheckRun {
     pub search_summary: String,
     /// What each of those searches has left out.
     pub searches: Vec<Searched>,
-    /// What the rules of a check that holds have [warned](explore::Evidence::warn) of.
-    pub warnings: Vec<&'static str>,
     /// A note for the learner, if the run was not the one that was asked for.
     pub note: Option<String>,
     /// How two runs of one schedule differed, if a simulation can tell. It replaces the usual causes.
@@ -89,7 +87,6 @@ impl CheckRun {
             promise: None,
             search_summary: String::new(),
             searches: Vec::new(),
-            warnings: Vec::new(),
             note: None,
             difference: None,
             mentions: Source::default(),
@@ -110,8 +107,6 @@ pub struct CheckReport {
 pub(crate) enum Interim {
     /// A search has found no failure, and the check holds.
     Searched(Searched),
-    /// The check holds, but a rule has this warning.
-    Warned(&'static str),
     /// The check has failed, and its story is drawn next.
     Undrawn(Box<CheckResult>),
 }

@@ -86,8 +86,6 @@ pub struct Outcome {
     pub unlisted: BTreeSet<String>,
     /// Things worth saying that change no verdict.
     pub notes: BTreeSet<String>,
-    /// What the code does that its contract allows, but that is a bad idea.
-    pub warnings: BTreeSet<String>,
     /// The last position of a run that was slow. Unlike all else, it depends on the speed of the machine.
     pub slow_run: Option<SlowRun>,
     /// What the program said if it was not built correctly.

@@ -293,7 +293,6 @@ impl Run {
                     current.undrawn = Some(CheckResult { printed, millis: millis(current.began), ..*result });
                 }
             }
-            OptionalFrame::Warned(text) => drop(state.outcome.warnings.insert(text)),
             OptionalFrame::Stalled(place) => self.stalled = place,
             OptionalFrame::Stuck(stuck) => self.stuck = Some(stuck),
             OptionalFrame::Advanced(advance) => self.advanced(SlowRun(advance), state),

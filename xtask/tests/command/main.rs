@@ -30,6 +30,5 @@ mod stand_ins;
 mod template;
 mod together;
 mod update;
-mod warnings;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod wine;

@@ -50,7 +50,7 @@ use serde::{Deserialize, Serialize};
 ///   client asked for.
 /// - **A handshake ends.** `open` takes [`Limits::handshake_timeout_ms`] at most.
 /// - **A failure is final.** Once `open` has failed, every later call fails, too. The other end gets the TLS alert for
-///   the failure, if TLS has one, and the end of the stream. They are sent within 10 ms.
+///   the failure, if TLS has one, and the end of the stream, but no goodbye. They are sent within 10 ms.
 ///
 /// # Stage 5: An attacker on the wire
 ///
@@ -59,7 +59,8 @@ use serde::{Deserialize, Serialize};
 ///   come in the middle of a message. A stream that just ends is [`ChannelError::Truncated`].
 /// - **The limit.** A message that is longer than [`Limits::max_message_bytes`] is not sent, and the channel stays
 ///   usable. If the other end announces a longer message, `receive` fails without waiting for it.
-/// - **A failure is final.** A failed `receive` ends the session just as a failed `open` does.
+/// - **A failure is final.** A failed `receive` ends the session just as a failed `open` does. It must not say
+///   goodbye, because the other end would take half a conversation for a whole one.
 ///
 /// # Stage 6: Report failures
 ///
@@ -77,10 +78,10 @@ use serde::{Deserialize, Serialize};
 ///    from the wire. If messages arrive together, the 10 ms are for all of them. Time in which the network is accepting
 ///    this end's bytes does not count, so one task may read and write in turn.
 /// 3. **The timeout.** It holds whatever the other end does. `open` does not time out more than 10 ms earlier.
-/// 4. **Failures.** If TLS has no alert for a failure, it is enough to finish the wire. A goodbye is accepted too, but
-///    it is unsafe, because the other end takes it for success. Messages that were already passed to `send` may be
-///    sent before the report. Messages that came before the failure may be received first, or be lost. After `close`,
-///    `send` may also return `TooLong` for a message beyond the limit, or any error after a failure.
+/// 4. **Failures.** If TLS has no alert for a failure, it is enough to finish the wire. Messages that were already
+///    passed to `send` may be sent before the report. Messages that came before the failure may be received first, or
+///    be lost. After `close`, `send` may also return `TooLong` for a message beyond the limit, or any error after a
+///    failure.
 /// 5. **A refused client.** In TLS 1.3, a client's `open` may succeed before the server has checked the client's
 ///    certificate. If the server refuses the certificate, `receive` fails.
 /// 6. **After the goodbye.** Bytes after the goodbye are ignored, or make `receive` fail.

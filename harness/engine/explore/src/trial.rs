@@ -1,6 +1,6 @@
 //! The test of one promise, and the result of running one of its schedules.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -308,7 +308,6 @@ impl Violation {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
     counts: BTreeMap<&'static str, u64>,
-    warnings: BTreeSet<&'static str>,
 }
 
 impl Evidence {
@@ -327,20 +326,8 @@ impl Evidence {
         self.counts.get(what).copied().unwrap_or_default()
     }
 
-    /// Warns of something that the contract allows, but that is a bad idea. If the check passes, this text is shown as
-    /// a note. It changes no verdict, and extreme scenarios don't report it.
-    pub fn warn(&mut self, text: &'static str) {
-        self.warnings.insert(text);
-    }
-
-    /// The [warnings](Self::warn) so far, each once.
-    pub fn warnings(&self) -> impl Iterator<Item = &'static str> {
-        self.warnings.iter().copied()
-    }
-
-    /// Adds the counts and warnings of another run.
+    /// Adds the counts of another run.
     pub fn add(&mut self, other: &Evidence) {
-        self.warnings.extend(&other.warnings);
         for (what, count) in &other.counts {
             *self.counts.entry(what).or_default() += count;
         }

@@ -100,9 +100,6 @@ pub enum OptionalFrame {
     /// A long run has advanced since the last frame. It follows a [`Frame::Heartbeat`]. The flag `--verdict-first` asks
     /// for it.
     Advanced(Advance),
-    /// The current check holds, but its runs have shown something that is a bad idea. The flag `--verdict-first` asks
-    /// for it.
-    Warned(String),
     /// The code under test has not returned control for a moment, and this sentence says where it is. It holds until the
     /// next [`Frame`]. The flag `--verdict-first` asks for it.
     Stalled(String),

@@ -90,7 +90,7 @@ pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, mut outc
         outcome.checks.iter().filter(|check| check.holds()).map(|check| worth(wanted, &check.name)).sum();
     result.stages = stages(wanted, &outcome.checks);
     result.checks = outcome.checks;
-    result.notes.extend(outcome.notes.into_iter().chain(outcome.warnings));
+    result.notes.extend(outcome.notes);
     result.notes.extend(outcome.slow_run.map(|run| run.note().to_owned()));
     result
 }

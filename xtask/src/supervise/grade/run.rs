@@ -129,7 +129,6 @@ fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> O
         one.checks.extend(other.checks);
         one.unjudged.extend(other.unjudged);
         one.notes.extend(other.notes);
-        one.warnings.extend(other.warnings);
         one.slow_run = one.slow_run.or(other.slow_run);
         one.fault = one.fault.or(other.fault);
         one

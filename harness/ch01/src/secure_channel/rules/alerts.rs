@@ -1,5 +1,5 @@
 //! Checks on the history of a TLS session that an end which fails tells its peer. It must end its stream, and before
-//! that send an alert if TLS has one. A [`Pose`] is the way in which the peer misbehaves.
+//! that send an alert if TLS has one, but no goodbye. A [`Pose`] is the way in which the peer misbehaves.
 //!
 //! The term *end* is defined in `secure_channel/mod.rs`.
 
@@ -14,11 +14,6 @@ use super::words::{describe_last_receive, describe_open, describe_received, with
 /// The evidence that an end failed in some run. Without it, the check does not pass.
 pub const PEER_REFUSED: &str = "an end refuses the other";
 
-const GOODBYE_AFTER_FAILURE: &str = "In one run your channel failed and then said goodbye (`close_notify`), so the other \
-    end saw a clean end of the conversation. The contract allows that, but it lets an attacker who cuts the stream pass \
-    off half a conversation as a whole one. After a failure, finish the wire without a goodbye. See `cargo xtask lesson \
-    secure_channel/attacker`.";
-
 /// An end that has failed tells the other.
 pub fn alerts_the_peer(history: &History, evidence: &mut Evidence) -> Verdict {
     for side in history.tested_sides() {
@@ -29,10 +24,7 @@ pub fn alerts_the_peer(history: &History, evidence: &mut Evidence) -> Verdict {
         }
         evidence.count(PEER_REFUSED);
         let peer = history.at(side.other());
-        // Only our own end is known to return `None` for nothing but a goodbye.
-        if peer.end == Some(Ok(())) && !history.setup.is_tested(side.other()) && !local.had_closed() {
-            evidence.warn(GOODBYE_AFTER_FAILURE);
-        }
+        says_no_goodbye(history, side)?;
         let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength]);
         if is_flipped && !matches!(local.final_result(), Some(Err(ChannelError::Tls { .. }))) {
             let happened =
@@ -48,6 +40,26 @@ pub fn alerts_the_peer(history: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     Ok(())
+}
+
+/// An end that has failed does not make its peer believe that the conversation is complete.
+fn says_no_goodbye(history: &History, side: Side) -> Verdict {
+    let local = history.at(side);
+    let peer = history.at(side.other());
+    // Only our own end is known to return `None` for nothing but a goodbye.
+    let has_said_goodbye = peer.end == Some(Ok(())) && !history.setup.is_tested(side.other());
+    if !has_said_goodbye || local.had_closed() {
+        return Ok(());
+    }
+    Err(with_events(
+        Violation::of(
+            titles::NO_GOODBYE,
+            format!("the {side} failed and then said goodbye, so the {} saw a complete conversation", side.other()),
+            format!("no `close_notify` after a failure, so that the {}'s `receive` fails", side.other()),
+            format!("the {}'s `receive` returned `None`", side.other()),
+        ),
+        [local.final_event(), peer.end_event],
+    ))
 }
 
 /// The cause of this end's failure, if no alert is required for it: TLS has none, the peer could not read it, or the

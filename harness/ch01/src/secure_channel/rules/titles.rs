@@ -37,6 +37,7 @@ pub const CLOSE_SUCCEEDS: &str = "Closing a session that has not failed succeeds
 pub const CLOSE_DOES_NOT_WAIT: &str = "A close finishes the wire without waiting for a reply";
 pub const SEND_AFTER_CLOSE: &str = "After a close, a send returns `Closed`";
 pub const FAILURE_IS_FINAL: &str = "After a failure, every later call fails too";
+pub const NO_GOODBYE: &str = "An end that has failed does not say goodbye";
 pub const ALERT_IS_AN_ERROR: &str = "An alert from the other end ends the session with an error";
 pub const TLS_ERROR: &str = "A TLS failure is reported as a TLS error";
 pub const TRUNCATED_ERROR: &str = "A stream that ends too early is reported as `Truncated`";

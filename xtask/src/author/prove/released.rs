@@ -30,9 +30,9 @@ pub const COMMITS: [&str; 7] = [
     "ac5188de809f08dd1311bc0ca2d994e7b63c60dd",
 ];
 
-/// Released programs that break a sentence of the contract that they were released with. A check may refuse them, and
-/// today's programs of those names are corrected.
-const WRONG: [Wrong; 4] = [
+/// Released programs that break a sentence of the contract that they were released with, or that it allowed although they
+/// are unsafe. A check may refuse them, and today's programs of those names are corrected.
+const WRONG: [Wrong; 5] = [
     // After a late reply its interval is narrow for a moment and then widens too fast, so a commit can wait too long.
     Wrong { exercise: "clock_sync", programs: &["offset_and_error"], last_release: "b262d063" },
     // Among 30 nodes, gossip can take so long that a crashed node is not suspected within 3,500 ms.
@@ -46,6 +46,8 @@ const WRONG: [Wrong; 4] = [
     Wrong { exercise: "raft", programs: &["ticks", "elects_late"], last_release: "ac5188de" },
     // Both may draw the same instance twice, so the slower of two instances can get more than 0.6 times the mean.
     Wrong { exercise: "moving_targets", programs: &["latency_average", "two_choices_actor"], last_release: "ac5188de" },
+    // It says goodbye after a failure for which TLS has no alert, so the other end sees a complete conversation.
+    Wrong { exercise: "secure_channel", programs: &["record_by_record"], last_release: "ac5188de" },
 ];
 
 /// The name of a solution among the programs of its exercise.

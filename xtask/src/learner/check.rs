@@ -79,7 +79,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         let limited = followed.as_ref().map(|followed| followed.for_record(&request.selection, &summary, &earlier));
         let recorded = unjudged.for_record(limited.unwrap_or_else(|| summary.clone()));
         let (standing, notes) = progress::record(&context.root, &context.course, &before, &recorded);
-        notes.iter().for_each(|note| meter.note_once(note));
+        notes.iter().for_each(|note| meter.note(note));
         Standing { ungraded, ..standing }
     });
     let on_a_syllabus = followed.as_ref().zip(standing.as_ref());
@@ -106,7 +106,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
 
 fn load_progress(context: &Context, meter: &Meter) -> Progress {
     let (progress, note) = Progress::load(&context.root);
-    note.iter().for_each(|note| meter.note_once(note));
+    note.iter().for_each(|note| meter.note(note));
     progress
 }
 

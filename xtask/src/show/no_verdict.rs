@@ -1,6 +1,6 @@
 //! What is said about exercises that were not judged. It takes the place of their results, which would read as failures.
 
-use report::{ExerciseStatus, Summary};
+use report::{ExerciseResult, ExerciseStatus, Summary};
 
 use super::Standing;
 use super::layout::wrapped;
@@ -17,7 +17,10 @@ pub fn notice(paint: Paint, summary: &Summary, unjudged: &Unjudged) -> Option<St
         let ids = Vec::from_iter(alike.iter().map(|it| it.result.id.as_str())).join(", ");
         let heading =
             wrapped(paint, &format!("{} {}", paint.strong(&format!("{ids}:")), paint.fault("not judged")), "");
-        let notes: String = alike.iter().map(|it| causes(paint, it.result)).collect();
+        let notes = alike.iter().flat_map(|it| it.result.notes.clone()).collect();
+        let mut together = ExerciseResult { notes, ..alike[0].result.clone() };
+        together.drop_repeated_notes();
+        let notes = causes(paint, &together);
         format!("{heading}{}\n{notes}", wrapped(paint, alike[0].reason, "  "))
     });
     paragraphs.reduce(|text, next| text + &next)

@@ -24,8 +24,8 @@ pub struct Meter {
     terminal: bool,
     /// When the last line went to a log.
     said: Mutex<Instant>,
-    /// The texts of [`Meter::note_once`]. `None` in the background.
-    noted: Option<Mutex<BTreeSet<String>>>,
+    /// The notes that were printed.
+    noted: Mutex<BTreeSet<String>>,
     priority: Priority,
     is_cancelled: AtomicBool,
 }
@@ -37,9 +37,7 @@ impl Meter {
         let bar = if terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let style = ProgressStyle::with_template("{spinner} {msg}{prefix}").expect("the template is well-formed");
         bar.set_style(style);
-        let mut meter = Meter::with(bar, terminal, Priority::Normal);
-        meter.noted = Some(Mutex::default());
-        meter
+        Meter::with(bar, terminal, Priority::Normal)
     }
 
     /// A meter that shows nothing.
@@ -57,7 +55,7 @@ impl Meter {
             bar,
             terminal,
             said: Mutex::new(Instant::now()),
-            noted: None,
+            noted: Mutex::default(),
             priority,
             is_cancelled: AtomicBool::new(false),
         }
@@ -114,16 +112,10 @@ impl Meter {
         self.said.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Prints a permanent line on standard error.
+    /// Prints a permanent line on standard error, unless it was printed before.
     pub fn note(&self, text: &str) {
-        self.bar.suspend(|| eprintln!("{text}"));
-    }
-
-    /// Prints a permanent line, unless it was printed before or the work is in the background.
-    pub fn note_once(&self, text: &str) {
-        let Some(noted) = &self.noted else { return };
-        if noted.lock().unwrap_or_else(PoisonError::into_inner).insert(text.to_owned()) {
-            self.note(text);
+        if self.noted.lock().unwrap_or_else(PoisonError::into_inner).insert(text.to_owned()) {
+            self.bar.suspend(|| eprintln!("{text}"));
         }
     }
 

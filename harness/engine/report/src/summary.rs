@@ -109,6 +109,12 @@ pub struct ExerciseResult {
 }
 
 impl ExerciseResult {
+    /// Keeps only the first of equal notes. Several checks, or several steps of grading, may have the same to say.
+    pub fn drop_repeated_notes(&mut self) {
+        let mut seen = std::collections::BTreeSet::new();
+        self.notes.retain(|note| seen.insert(note.clone()));
+    }
+
     /// Whether some code is written, but too little for any check: every check reaches a `todo!()`.
     pub fn is_unfinished(&self) -> bool {
         let todo = |check: &CheckResult| check.status == CheckStatus::NotImplemented;

@@ -77,7 +77,6 @@ impl Waiter for Person<'_> {
 
     fn sees_slow_run(&self, check: &str, run: SlowRun) {
         let exercise = &self.job.exercise;
-        self.meter.note_once(&format!("{exercise}: {}", run.note()));
         self.meter.detail(format!("{exercise}: {} ({})", report::text::sentence(check), run.progress()));
     }
 

@@ -4,6 +4,7 @@
 //! searches and of players are. The *digest* in a token is a hash of the drawn schedule. *Extreme* scenarios go to the
 //! limits of the contract.
 
+mod found_runs;
 mod kept_plays;
 mod retell;
 
@@ -13,6 +14,7 @@ use report::probe::Probe;
 use report::{CheckResult, CheckStatus};
 use sim::{EventId, inspect};
 
+pub(crate) use found_runs::FoundRuns;
 pub(crate) use kept_plays::KeptPlays;
 
 use crate::exercise::Exercise;
@@ -34,6 +36,8 @@ pub enum CheckTask {
     Replay(Token),
     /// Run one schedule again, with code that is expected to keep the promise. The run needs no descriptions.
     Witness(Token),
+    /// Run a schedule that has failed before, both shrunk and whole. The token may name another promise than the check.
+    Recheck(Token),
 }
 
 /// Marks a failure with the prefix of the search that found it, so that the same search replays its token.
@@ -229,6 +233,7 @@ impl BoundPromise {
                     replayed => replayed,
                 };
             }
+            CheckTask::Recheck(token) => return found_runs::recheck(exercise, token, on_progress),
             CheckTask::Witness(token) if self.runs.is_surely_kept(token) => Finding::Holds,
             // All versions in which a learner can save a token generate the same runs, so the digest is ignored.
             CheckTask::Witness(token) => self.replay(exercise, &self.with_current_digest(token), on_progress)?,

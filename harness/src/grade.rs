@@ -200,6 +200,7 @@ fn grade_check(
             check.run_with_interims(exercise, task, medium, wants_plain_values, &mut on_progress, &mut on_interim)
         };
         let reported = run(&request.task());
+        let reported = request.found.after(reported, exercise, &mut run);
         request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
     });
     let reported = reported.unwrap_or_else(|why| {

@@ -131,7 +131,7 @@ impl Exercise {
         Exercise { real: RealRunSpec { node: Some(node), ..self.real }, ..self }
     }
 
-    /// Adds what is done with code that passes, such as measuring its [costs](crate::costs). It changes no verdict.
+    /// Adds what is done with code that passes, such as measuring its [costs](crate::costs). It earns no points.
     ///
     /// # Panics
     ///

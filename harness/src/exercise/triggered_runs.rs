@@ -163,6 +163,11 @@ impl<W: World> PromiseRuns for BothTests<W> {
         self.usual.examine(seed, indices, evidence, on_progress)
     }
 
+    fn examine_one(&self, seed: u64, index: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Finding {
+        let test: &dyn PromiseRuns = if self.triggered.has_run(index) { &*self.triggered } else { &*self.usual };
+        test.examine_one(seed, index, on_progress)
+    }
+
     fn examine_extremes(
         &self,
         check: &str,

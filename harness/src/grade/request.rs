@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use explore::{Options, Token};
 
-use crate::examine::KeptPlays;
+use crate::examine::{FoundRuns, KeptPlays};
 use crate::exercise::{BoundPromise, CheckTask};
 use crate::memory;
 use crate::stories::Stories;
@@ -55,6 +55,8 @@ pub(super) struct Request {
     pub diagram_lines: usize,
     /// The plays that the learner has saved as regression tests.
     pub kept: KeptPlays,
+    /// The runs in which earlier commands have seen the learner's code fail.
+    pub found: FoundRuns,
 }
 
 impl Request {
@@ -106,6 +108,10 @@ impl Request {
             "--origin" => self.origin = value,
             "--diagram-lines" => self.diagram_lines = value.parse().expect("--diagram-lines is a number"),
             "--kept" => self.kept = KeptPlays::read(value),
+            "--found" => {
+                let (source, path) = value.split_once('=').expect("--found is FINGERPRINT=FILE");
+                self.found = FoundRuns::read(path, source);
+            }
             "--replay" => self.replay = Some(Token::from_str(&value).expect("xtask looked at the token")),
             _ => panic!("{flag} is not a flag of the grader"),
         }

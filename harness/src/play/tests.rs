@@ -7,6 +7,7 @@
 
 mod bounds;
 mod deadlines;
+mod found_runs;
 mod tokens;
 
 use std::fmt;

@@ -240,6 +240,13 @@ impl<W: World> PromiseRuns for PromiseTest<W> {
         explore::examine_schedules(self, self.name, seed, indices, evidence, on_progress)
     }
 
+    fn examine_one(&self, seed: u64, index: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Finding {
+        if self.extreme_at(index).is_some() {
+            return explore::examine_without_follow_ups(self, self.name, seed, [index].into_iter(), on_progress).0;
+        }
+        self.examine(seed, &[index], &mut Evidence::default(), on_progress).0
+    }
+
     fn examine_extremes(
         &self,
         check: &str,

@@ -29,6 +29,11 @@ pub(crate) trait PromiseRuns: Send + Sync {
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64);
 
+    /// Makes the run with this index, of whichever scenario, and shrinks it if it fails.
+    fn examine_one(&self, seed: u64, index: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Finding {
+        self.examine(seed, &[index], &mut Evidence::default(), on_progress).0
+    }
+
     /// Makes the runs of the extreme scenarios.
     fn examine_extremes(
         &self,

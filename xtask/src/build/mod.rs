@@ -1,6 +1,6 @@
 //! Cargo, and whose mistake a compiler error is.
 //!
-//! The deep check of `watch` gives no verdict, and records nothing. It reuses the program that has just passed
+//! The deep check of `watch` can only take a pass away. It reuses the program that has just passed
 //! (`xtask::supervise::grade::deep`). So it may be bounded by real time, and get further on one machine than on
 //! another. When a compiler needs the core, it ends its process and later begins that check again, because not every
 //! system can suspend a process.

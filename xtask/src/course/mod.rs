@@ -20,6 +20,7 @@ pub mod checkout;
 pub(crate) mod context;
 pub mod contract;
 pub mod crates;
+pub(crate) mod found_runs;
 pub mod kept_plays;
 pub mod layers;
 pub mod lesson_picture;

@@ -173,6 +173,12 @@ impl Progress {
         self.exercises.entry(exercise.to_owned()).or_default().taken = stages;
     }
 
+    /// Records a failure that was seen outside a check of its exercise, in the source with this fingerprint.
+    pub(crate) fn refute(&mut self, exercise: &str, check: &CheckResult, source: &str) {
+        let entry = self.exercises.entry(exercise.to_owned()).or_default();
+        entry.promises.insert(check.name.clone(), Verdict::of(check, source));
+    }
+
     /// Forgets everything about an exercise but the hints that were shown, because its stub is back.
     pub(crate) fn reset(&mut self, exercise: &Exercise) {
         let entry = self.exercises.entry(exercise.id.clone()).or_default();

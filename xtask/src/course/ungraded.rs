@@ -37,32 +37,33 @@ pub enum Ungraded {
         /// The learner's figures.
         own: Costs,
     },
-    /// What the learner's checker says of two registers.
+    /// The learner's checker is right about the histories of two registers.
     Verdicts {
-        /// Of the learner's own.
-        own: Tally,
-        /// Of the recorded one, which has no write-back.
+        /// How many the learner's own register has made. All are linearizable.
+        own: usize,
+        /// Those of the recorded one, which has no write-back.
         recorded: Tally,
+    },
+    /// These histories have shown a bug in an exercise that was not being checked.
+    Failed {
+        /// The exercise's id.
+        exercise: &'static str,
     },
 }
 
-/// A checker's verdicts on some histories.
+/// The right verdicts on some histories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tally {
     /// How many histories there are.
     pub histories: usize,
-    /// How many of them it rejects.
+    /// How many of them are not linearizable.
     pub rejected: usize,
-    /// For how many it gives the wrong verdict, or none.
-    pub wrong: usize,
 }
 
 impl Tally {
-    /// Counts the verdicts, of which there is one for each history.
-    pub fn of(histories: &[RegisterHistory], verdicts: &[Option<bool>]) -> Tally {
-        let wrong = histories.iter().zip(verdicts).filter(|(it, verdict)| **verdict != Some(it.is_linearizable));
-        let rejected = verdicts.iter().filter(|verdict| **verdict == Some(false));
-        Tally { histories: histories.len(), rejected: rejected.count(), wrong: wrong.count() }
+    /// Counts the histories.
+    pub fn of(histories: &[RegisterHistory]) -> Tally {
+        Tally { histories: histories.len(), rejected: histories.iter().filter(|it| !it.is_linearizable).count() }
     }
 }
 

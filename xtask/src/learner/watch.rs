@@ -8,7 +8,7 @@
 //! - `result`: the last result as text; `reader`: the lessons; `question`: the one that ends an exercise.
 //! - `syllabus`: what is checked, and what comes next, with or without one.
 //! - `debugger`: the key that opens a failure in the debugger.
-//! - `background`: the deep check after a pass. It decides nothing, so the model does not know of it.
+//! - `background`: the deep check after a pass. A bug that it finds replaces the result.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -36,7 +36,7 @@ use crate::system::meter::Meter;
 use crate::system::{interrupt, wrap};
 use crate::{Context, Exit, Failure};
 
-use background::{Background, News};
+use background::Background;
 use debugger::Debugger;
 use model::{Action, Event, Model, Scope, Scroll, View};
 use question::Asking;
@@ -281,17 +281,6 @@ impl Watch<'_> {
         self.lead();
     }
 
-    fn follow_background(&mut self, now_ms: u64) -> Result<(), Failure> {
-        let news = self.background.poll(now_ms);
-        if news.is_none() || !matches!(self.model.view(), View::Result | View::Hint) {
-            return Ok(());
-        }
-        if news == Some(News::Bug) {
-            self.scroll = None;
-        }
-        self.draw()
-    }
-
     fn start(&mut self, scope: Scope) {
         self.background.stop();
         interrupt::let_graders_start();
@@ -381,7 +370,11 @@ impl Watch<'_> {
 
     fn warn(&mut self, notes: impl IntoIterator<Item = String>) {
         let paint = self.context.paint;
-        self.notes.extend(notes.into_iter().map(|note| paint.fault(&note)));
+        for note in notes.into_iter().map(|note| paint.fault(&note)) {
+            if !self.notes.contains(&note) {
+                self.notes.push(note);
+            }
+        }
     }
 
     fn notes_text(&self) -> String {

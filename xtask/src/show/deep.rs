@@ -1,12 +1,8 @@
 //! What a learner is told about the deep check of an exercise that passes.
 
-use super::Body;
-use super::failure::failed_check;
 use super::layout::wrapped;
-use super::story::Story;
-use crate::supervise::grade::blame;
-use crate::supervise::grade::deep::{Bug, Coverage, MAX_MINUTES};
-use crate::{Context, Paint};
+use crate::Paint;
+use crate::supervise::grade::deep::{Coverage, MAX_MINUTES};
 
 fn command(id: &str) -> String {
     format!("cargo xtask check {id} --deep")
@@ -47,19 +43,7 @@ pub fn fault(paint: Paint, why: &str) -> String {
 
 /// The status line of `watch` after it has found a bug.
 pub fn bug_status(paint: Paint, id: &str) -> String {
-    paint.bad(&format!("✗ {id} passes the usual checks, but a deep check found a bug."))
-}
-
-/// The story of a bug, and what it means for the learner.
-pub fn bug(context: &Context, id: &str, bug: &Bug) -> Body {
-    const MEANING: &str = "You keep your points, but an instructor may grade with a hidden seed, whose schedules may \
-                           find this bug too.";
-    let mut check = bug.check.clone();
-    if let Some(layers) = context.course.exercise(id).and_then(|(_, exercise)| exercise.layers.as_ref()) {
-        blame::name_both_layers(layers, &mut check);
-    }
-    let notes = bug.notes.iter().map(String::as_str).chain([MEANING]);
-    Story::of(context, id, &check, notes).body().below(&failed_check(context.paint, id, &check))
+    paint.bad(&format!("✗ {id} passed the usual runs, but a deep check found a bug."))
 }
 
 #[cfg(test)]

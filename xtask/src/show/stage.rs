@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use report::message::NoteKind;
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
@@ -53,8 +54,9 @@ impl<'a> StageView<'a> {
         let reached = standing.and_then(|standing| standing.now.reached_stage(exercise)).map_or(0, |it| it.number);
         let number = reached.min(result.stages.len()).max(failing.number);
         let at_hand = exercise.staged().nth(number - 1)?;
-        let is_new =
-            number == failing.number && standing.is_some_and(|standing| standing.now.has_just_reached(at_hand));
+        let is_new = number == failing.number
+            && !fails_in_a_found_run(result)
+            && standing.is_some_and(|standing| standing.now.has_just_reached(at_hand));
         Some(StageView { context, result, failing, at_hand, gained, is_new })
     }
 
@@ -153,7 +155,8 @@ impl<'a> StageView<'a> {
     fn fallback(&self) -> Option<String> {
         let failing = self.failing.number;
         let reached = self.at_hand.number;
-        (failing < reached).then(|| {
+        // The bug in a found run may have been there all along.
+        (failing < reached && !fails_in_a_found_run(self.result)).then(|| {
             format!(
                 "Stage {failing} passed when you reached stage {reached}, so check what you have changed since. Later \
                  stages are not checked until it passes again."
@@ -248,4 +251,8 @@ impl<'a> StageView<'a> {
         }
         out
     }
+}
+
+fn fails_in_a_found_run(result: &ExerciseResult) -> bool {
+    result.notes.iter().any(|note| NoteKind::of(note) == Some(NoteKind::FoundRun))
 }

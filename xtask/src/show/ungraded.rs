@@ -12,6 +12,7 @@ pub fn text(paint: Paint, results: &[Ungraded]) -> String {
     let one = |result: &Ungraded| match result {
         Ungraded::Costs { exercise, table, own } => costs(paint, exercise, table, own),
         Ungraded::Verdicts { own, recorded } => verdicts(paint, *own, *recorded),
+        Ungraded::Failed { exercise } => failed(paint, exercise),
     };
     results.iter().map(|result| one(result) + "\n").collect()
 }
@@ -52,35 +53,26 @@ fn grid(paint: Paint, table: &CostTable, own: &Costs) -> String {
     lines.join("\n") + "\n"
 }
 
-fn verdicts(paint: Paint, own: Tally, recorded: Tally) -> String {
+fn verdicts(paint: Paint, own: usize, Tally { histories, rejected }: Tally) -> String {
     let heading = paint.strong("Your checker judges your register");
     let paragraph = |text: &str| wrapped(paint, text, "  ");
-    let accepted = own.histories - own.rejected;
-    let of_own = format!(
-        "Your `{CHECKER}` accepts {accepted} of {} histories of your `{REGISTER}`, in which two clients read during \
-         a slow write.",
-        own.histories
+    let lead = format!(
+        "Your `{CHECKER}` accepts {own} of {own} histories of your `{REGISTER}`, in which two clients read during a \
+         slow write. It rejects {rejected} of {histories} from a register without write-back, and is right each time: \
+         the other {} are linearizable. Here is one that it rejects, cut down to three operations:",
+        histories - rejected
     );
-    let of_recorded =
-        format!("It rejects {} of {} from a register without write-back", recorded.rejected, recorded.histories);
-    let body = if own.wrong + recorded.wrong > 0 {
-        paragraph(&format!(
-            "{of_own} {of_recorded}. Some of its verdicts are wrong or missing. \
-             Try `cargo xtask check {CHECKER} --deep`."
-        ))
-    } else if own.rejected > 0 {
-        paragraph(&format!("{of_own} It is right, so look for the bug with `cargo xtask check {REGISTER} --deep`."))
-    } else {
-        let others = recorded.histories - recorded.rejected;
-        let lead = format!(
-            "{of_own} {of_recorded}, and is right each time: the other {others} are linearizable. Here is one that it \
-             rejects, cut down to three operations:"
-        );
-        let why = "The first read returns 1, so the write has taken effect by then. The second begins after the first \
-                   has ended, and still finds the register empty.";
-        format!("{}\n{}\n{}", paragraph(&lead), timeline(paint, &STALE_READ), paragraph(why))
-    };
+    let why = "The first read returns 1, so the write has taken effect by then. The second begins after the first has \
+               ended, and still finds the register empty.";
+    let body = format!("{}\n{}\n{}", paragraph(&lead), timeline(paint, &STALE_READ), paragraph(why));
     format!("{heading} {}\n{body}", paint.dim("(no points)"))
+}
+
+fn failed(paint: Paint, id: &str) -> String {
+    let why = format!(
+        "Running your checker on histories of registers has shown a bug. To see it, run `cargo xtask check {id}`."
+    );
+    format!("{}\n{}", paint.bad(&format!("✗ {id} no longer passes")), wrapped(paint, &why, "  "))
 }
 
 /// A line for each operation, with a bar from its call to its return, as the lesson of the checker draws a history.
@@ -152,18 +144,8 @@ mod tests {
     }
 
     #[test]
-    fn a_checker_that_is_wrong_is_not_praised() {
-        let tally = |rejected, wrong| Tally { histories: 8, rejected, wrong };
-        let told = |own, recorded| Vec::from_iter(verdicts(Paint::plain(), own, recorded).split_whitespace()).join(" ");
-        assert!(told(tally(1, 0), tally(6, 0)).contains("check quorum_register --deep"));
-        let of_wrong = told(tally(0, 0), tally(0, 6));
-        assert!(of_wrong.contains("check linearizability --deep") && !of_wrong.contains('├'), "{of_wrong}");
-    }
-
-    #[test]
     fn a_checker_that_is_right_is_shown_a_history_that_it_rejects() {
-        let tally = |rejected| Tally { histories: 8, rejected, wrong: 0 };
-        let text = verdicts(Paint::plain(), tally(0), tally(2));
+        let text = verdicts(Paint::plain(), 8, Tally { histories: 8, rejected: 2 });
         let drawing = [
             "         ms  client  operation",
             "      1→178  1       write 1     ├───────────────────────────────────────────┤",

@@ -22,6 +22,7 @@ use crate::{Context, Failure};
 pub(crate) mod blame;
 mod build;
 pub mod deep;
+mod found;
 mod jobs;
 pub(crate) mod notes;
 mod progress;
@@ -130,32 +131,35 @@ impl<'c> Work<'c> {
         build::compile(context, request, &mut chapters, &programs, meter)?;
         meter.begin_step("running the checks");
         let entries: Vec<&Entry<'_>> = chapters.iter().flat_map(|(_, entries)| entries).collect();
+        let due = entries.iter().filter(|_| request.uses_found_runs()).map(|entry| found::Due::read(context, entry));
+        let due = Vec::from_iter(due);
         let outcomes = run::run(context, request, &entries, meter)?;
         let unjudged = Unjudged::of(&entries, &outcomes);
         let mut summary = results::summary(context, &request.source, &chapters, outcomes);
         stories::name_pages(context, &mut summary);
+        let results = summary.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises);
+        let mut due = due.into_iter();
+        for (entry, result) in entries.iter().zip(results) {
+            due.next().into_iter().for_each(|due| due.settle(context, request, entry, result));
+            result.drop_repeated_notes();
+        }
         // One schedule that is fine now does not mean that all are.
         if let Some(folder) = request.stories.as_ref().filter(|_| request.replay.is_none()) {
             stories::remove_old(folder, &summary);
         }
-        let passes = summary.exercises().all(|exercise| exercise.status == ExerciseStatus::Passed);
-        let job = match entries[..] {
-            [only] if passes => run::job(context, request, only),
-            _ => None,
-        };
         let results = entries.iter().zip(summary.exercises());
         let passed =
             results.filter(|(entry, result)| entry.wanted.is_whole() && result.status == ExerciseStatus::Passed);
         let passed = &Vec::from_iter(passed.map(|(entry, _)| *entry));
         let compile = |id: &str| program(context, &request.source, id, &programs, meter).ok()?.ok();
-        let ungraded =
-            earlier.map(|earlier| ungraded::Check { context, earlier, entries: &entries, passed }.ungraded(compile));
-        Ok(Graded {
-            summary,
-            unjudged,
-            ungraded: ungraded.unwrap_or_default(),
-            deep: job.map(|job| DeepCheck::new(job, programs)),
-        })
+        let check = earlier.map(|earlier| ungraded::Check { context, earlier, entries: &entries, passed });
+        let ungraded = check.map(|check| check.ungraded(compile, &mut summary, request.stops)).unwrap_or_default();
+        let passes = summary.exercises().all(|exercise| exercise.status == ExerciseStatus::Passed);
+        let deep = match entries[..] {
+            [only] if passes => DeepCheck::new(context, request, only, &summary, programs),
+            _ => None,
+        };
+        Ok(Graded { summary, unjudged, ungraded, deep })
     }
 }
 

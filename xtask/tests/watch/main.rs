@@ -4,6 +4,7 @@
 //! one of the things that `watch` has to live with. Only for a source that asks for it, cargo names a grading program.
 #![cfg(unix)]
 
+mod found_runs;
 mod session;
 
 use std::fs;
@@ -336,26 +337,6 @@ fn a_check_without_a_verdict_is_no_failure_and_takes_no_pass_away() {
         session.sees(text);
     }
     assert!(xtask::course::progress::Progress::load(&session.root).0.passed("first"));
-}
-
-#[test]
-fn a_bug_that_only_a_deep_check_finds_is_shown_and_costs_no_points() {
-    let mut session = Session::of("rare", &["watch", "first"], "// passes, with a rare bug\n");
-    for text in [
-        "a deep check found a bug",
-        "You keep your points",
-        "hidden seed",
-        "a write is lost",
-        "replay first/it_works@1.9",
-    ] {
-        session.sees(text);
-    }
-    session.press('q');
-    assert!(session.ends().success());
-    let (progress, _) = xtask::course::progress::Progress::load(&session.root);
-    let entry = progress.entry("first");
-    assert!(progress.passed("first") && entry.last.is_some_and(|last| last.points.earned == 3));
-    assert_eq!(entry.promises["it_works"].status, report::CheckStatus::Holds);
 }
 
 #[test]

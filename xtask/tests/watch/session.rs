@@ -27,8 +27,8 @@ grep -q passes exercises/ch01-one/src/first.rs || exit 1
 echo '{"reason":"compiler-artifact","package_id":"p","target":{"name":"grade"},"filenames":[],"executable":"grade"}'
 "#;
 
-/// A grading program in which every usual check holds. What a deep check does is in the source of `first`. It does not
-/// end with its standard input, so only a kill ends it.
+/// A grading program in which every usual check holds. What a deep check, the seed 7 and a found run do is in the
+/// source of `first`. It does not end with its standard input, so only a kill ends it.
 const GRADER: &str = r#"#!/bin/sh
 frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
 check=$4 status=holds
@@ -36,7 +36,7 @@ frame "{\"started\":{\"exercise\":\"$2\",\"check\":\"$check\"}}"
 case "$* $(cat exercises/ch01-one/src/$2.rs)" in
     *killed*) kill -KILL $$ ;;
     *"first --check it_lasts"*half*) status=violated ;;
-    *--deep*rare*) status=violated ;;
+    *--deep*rare* | *"--seed 7"*rare* | *--found*rare*) status=violated ;;
     *--deep*endless*)
         echo $$ > deep-process
         for _ in $(seq 1200); do frame '{"progress":{"schedules":77,"situations":0}}'; sleep 0.05; done ;;
@@ -108,6 +108,13 @@ impl Session {
             }
         });
         Session { root, child, screen, terminal, chunks, drawn: String::new() }
+    }
+
+    /// Runs another command in the same checkout, to its end.
+    pub fn run(&self, args: &[&str]) -> testkit::Ran {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
+        command.args(args).current_dir(&self.root).env("CARGO", "sh").env("CARGO_TARGET_DIR", self.root.join("target"));
+        command.output().expect("the binary was built").into()
     }
 
     pub fn file(&self) -> PathBuf {

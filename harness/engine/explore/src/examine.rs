@@ -301,6 +301,7 @@ pub fn replay_edited<X: Experiment>(
 /// Whether the promise is kept in the schedule of a token. If it is not, or if there is no such schedule, [`replay`]
 /// says why.
 pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
+    let _run = narration::begin(&token.check, || (token.schedule.clone(), None));
     resolve_token(experiment, token).is_ok_and(|case| case.run(Detail::Verdict).outcome == Outcome::Kept)
 }
 

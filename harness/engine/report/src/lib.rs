@@ -10,6 +10,7 @@
 //! - [`coverage`]: what a search has left out.
 //! - [`debug_text`]: the fields in the `Debug` text of a learner's value.
 //! - [`fine_print`]: how a failure names the fine print that it depends on.
+//! - [`found`]: the failing runs that a check repeats until they pass.
 //! - [`frame`]: how a running check reports to the process that watches it ([`frame::Frame`]).
 //! - [`message`]: the messages and notes that a program has to recognise.
 //! - [`picture`]: how a page draws what a contract exposes of a node.
@@ -53,6 +54,7 @@ mod compat;
 pub mod coverage;
 pub mod debug_text;
 pub mod fine_print;
+pub mod found;
 pub mod frame;
 pub mod message;
 pub mod picture;

@@ -64,12 +64,14 @@ pub enum NoteKind {
     Warnings,
     /// The replayed token was made by another version of the course.
     OldToken,
+    /// A check that fails has a [found run](crate::found).
+    FoundRun,
 }
 
 impl NoteKind {
     /// The kind of this note; `None` for any other note.
     pub fn of(note: &str) -> Option<Self> {
-        let kinds = [NoteKind::Unwritten, NoteKind::Warnings, NoteKind::OldToken];
+        let kinds = [NoteKind::Unwritten, NoteKind::Warnings, NoteKind::OldToken, NoteKind::FoundRun];
         kinds.into_iter().find(|kind| note.starts_with(kind.opening()))
     }
 
@@ -78,6 +80,7 @@ impl NoteKind {
             NoteKind::Unwritten => "there is still a `todo!()`",
             NoteKind::Warnings => "rustc has",
             NoteKind::OldToken => OLD_TOKEN,
+            NoteKind::FoundRun => "A run beyond the usual ones has failed",
         }
     }
 }
@@ -118,7 +121,7 @@ mod tests {
 
     #[test]
     fn a_note_has_the_kind_that_begins_it() {
-        for kind in [NoteKind::Unwritten, NoteKind::Warnings, NoteKind::OldToken] {
+        for kind in [NoteKind::Unwritten, NoteKind::Warnings, NoteKind::OldToken, NoteKind::FoundRun] {
             assert_eq!(NoteKind::of(&format!("{kind} and more")), Some(kind));
             assert_eq!(NoteKind::of(&format!("line 1: {kind}")), None);
         }

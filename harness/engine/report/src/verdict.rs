@@ -101,6 +101,11 @@ impl CheckResult {
     pub fn holds(&self) -> bool {
         self.status == CheckStatus::Holds
     }
+
+    /// Whether a run has gone wrong. Code that is not deterministic is undecided, but it has a story.
+    pub fn shows_a_bug(&self) -> bool {
+        !self.holds() && (self.status != CheckStatus::Undecided || self.counterexample.is_some())
+    }
 }
 
 /// The shortest story of how a promise breaks.

@@ -35,6 +35,9 @@ impl Limit {
 /// A file of kept plays. The command and the grading program both read it.
 pub const PLAYS: Limit = Limit { what: "a file of plays", size_mib: 16 };
 
+/// A file of the failing runs that a check repeats. The command and the grading program both read it.
+pub const FOUND_RUNS: Limit = Limit { what: "a record of failing runs", size_mib: 16 };
+
 /// Why a file is not read. It is displayed as the rest of a sentence that begins with the file's name, without a final
 /// full stop: `format!("{path} {refused}.")`.
 #[derive(Debug)]

@@ -9,11 +9,15 @@ use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use super::Shown;
-use crate::Context;
+use report::Summary;
+
+use super::model::View;
+use super::{Shown, Watch};
 use crate::show::deep;
 use crate::supervise::grade::deep::{Control, Coverage, DeepCheck, Ending};
+use crate::supervise::grade::{Graded, Unjudged};
 use crate::system::interrupt;
+use crate::{Context, Failure};
 
 /// How often the progress is drawn again, in milliseconds.
 const DRAW_EVERY_MS: u64 = 1000;
@@ -43,12 +47,12 @@ struct Running {
 }
 
 /// What has changed since the last poll.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub enum News {
     /// The deep check has got further, or has ended without a bug.
     Progress,
-    /// It has found a bug.
-    Bug,
+    /// It has found a bug, and this is the result of the exercise now.
+    Bug(Summary),
 }
 
 impl Background {
@@ -63,7 +67,8 @@ impl Background {
         let context = Arc::clone(context);
         let suspect = self.suspect.clone();
         let shared = Arc::clone(&control);
-        let thread = thread::spawn(move || check.run(&context, suspect.as_deref(), &shared));
+        let source = version.1.clone();
+        let thread = thread::spawn(move || check.run(&context, &source, suspect.as_deref(), &shared));
         self.running = Some(Running { version, control, thread, drawn_ms: 0 });
     }
 
@@ -83,12 +88,15 @@ impl Background {
     pub fn poll(&mut self, now_ms: u64) -> Option<News> {
         if let Some(running) = self.running.take_if(|running| running.thread.is_finished()) {
             let ending = running.thread.join().unwrap_or_else(|panic| resume_unwind(panic));
+            let mut news = News::Progress;
             match &ending {
-                Ending::Found(bug) => self.suspect = Some(bug.check.name.clone()),
+                Ending::Found(refuted) => {
+                    self.suspect = Some(refuted.check.clone());
+                    news = News::Bug(refuted.summary.clone());
+                }
                 Ending::Nothing(coverage) => drop(self.searched.insert(running.version, *coverage)),
                 Ending::Fault(_) => {}
             }
-            let news = if matches!(ending, Ending::Found(_)) { News::Bug } else { News::Progress };
             self.ending = Some(ending);
             return Some(news);
         }
@@ -97,23 +105,34 @@ impl Background {
         Some(News::Progress)
     }
 
-    /// The result of the exercise with a word on its deep check above it; or a bug in its place.
+    /// The result of the exercise with a word on its deep check above it.
     pub fn beside(&self, context: &Context, id: &str, result: &Shown) -> Shown {
         let paint = context.paint;
         let above = match (&self.running, &self.ending) {
             (Some(running), _) => deep::progress(paint, running.control.coverage()) + "\n",
             (None, Some(Ending::Nothing(coverage))) => deep::nothing_found(paint, id, *coverage) + "\n",
             (None, Some(Ending::Fault(why))) => deep::fault(paint, why) + "\n",
-            (None, Some(Ending::Found(bug))) => {
-                let next = format!(
-                    "{}   fix it and save, and the deep check looks again; or press n to go on",
-                    paint.dim("next:")
-                );
-                return Shown { next, ..Shown::new(deep::bug_status(paint, id), deep::bug(context, id, bug)) };
-            }
+            (None, Some(Ending::Found(_))) => return Shown { status: deep::bug_status(paint, id), ..result.clone() },
             (None, None) => String::new(),
         };
         Shown { body: result.body.clone().below(&above), ..result.clone() }
+    }
+}
+
+impl Watch<'_> {
+    /// Shows what is new of the deep check. A bug is recorded like the failure of any other check.
+    pub(super) fn follow_background(&mut self, now_ms: u64) -> Result<(), Failure> {
+        match self.background.poll(now_ms) {
+            Some(News::Bug(summary)) => {
+                self.model.refute();
+                let unjudged = Unjudged::default();
+                self.ended = Some(Ok(Graded { summary, unjudged, ungraded: Vec::new(), deep: None }));
+                self.accept();
+                self.draw()
+            }
+            Some(News::Progress) if matches!(self.model.view(), View::Result | View::Hint) => self.draw(),
+            _ => Ok(()),
+        }
     }
 }
 

@@ -261,6 +261,14 @@ impl Model {
         self.exercises[self.current].1
     }
 
+    /// Says that the current exercise does not pass after all, and closes what only a pass opens.
+    pub fn refute(&mut self) {
+        self.exercises[self.current].1 = false;
+        if matches!(self.view, View::Solution | View::Answer(_)) {
+            self.view = View::Result;
+        }
+    }
+
     /// What the screen shows.
     pub fn view(&self) -> View {
         self.view

@@ -1,7 +1,8 @@
 //! The runs of `--deep` for code that has passed, while nobody waits for them.
 //!
-//! This is no verdict: nothing is recorded, and how far it gets depends on the machine. To spare that machine, it runs one
-//! process at a time at low priority, leaves the processor to a compiler, and ends when its time is up.
+//! A bug that it finds is a failure like any other. Finding none is no verdict, because how far it gets depends on the
+//! machine. To spare that machine, it runs one process at a time at low priority, leaves the processor to a compiler, and
+//! ends when its time is up.
 
 use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,10 +10,15 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use report::{CheckResult, CheckStatus};
+use report::{CheckResult, Summary};
 
+use super::found::{self, LateFailure};
+use super::read::Entry;
+use super::request::Request;
+use super::run;
 use crate::Context;
 use crate::build::programs::{BuildLock, Programs};
+use crate::course::found_runs::FoundRuns;
 use crate::course::stories;
 use crate::supervise::{self, Job, Outcome, Waiter};
 use crate::system::priority::Priority;
@@ -27,6 +33,9 @@ const POLL_EVERY: Duration = Duration::from_millis(100);
 #[derive(Debug)]
 pub struct DeepCheck {
     job: Job,
+    /// The result of that check, and the text of the file.
+    passed: Summary,
+    text: String,
     /// The program is removed with this.
     _programs: Programs,
 }
@@ -48,18 +57,27 @@ pub struct Coverage {
 
 /// A promise that does not hold in a deep check.
 #[derive(Clone, Debug)]
-pub struct Bug {
+struct Bug {
     /// The check that found it.
-    pub check: CheckResult,
+    check: CheckResult,
     /// What the grading program has said besides.
-    pub notes: Vec<String>,
+    notes: Vec<String>,
+}
+
+/// The result of an exercise in which a deep check has found a bug.
+#[derive(Clone, Debug)]
+pub struct Refuted {
+    /// The name of the check that found it.
+    pub check: String,
+    /// What an ordinary check reports from now on.
+    pub summary: Summary,
 }
 
 /// How a deep check has ended.
 #[derive(Clone, Debug)]
-pub enum Ending {
+pub enum Ending<F = Refuted> {
     /// It has found a bug.
-    Found(Box<Bug>),
+    Found(Box<F>),
     /// It has found none, as far as it got.
     Nothing(Coverage),
     /// Something other than the learner's code has prevented it.
@@ -94,19 +112,41 @@ impl Control {
 }
 
 impl DeepCheck {
-    pub(super) fn new(mut job: Job, programs: Programs) -> Self {
+    pub(super) fn new(
+        context: &Context,
+        request: &Request<'_>,
+        entry: &Entry<'_>,
+        passed: &Summary,
+        programs: Programs,
+    ) -> Option<Self> {
+        let mut job = run::job(context, request, entry)?;
         job.options.push("--deep".to_owned());
-        DeepCheck { job, _programs: programs }
+        Some(DeepCheck { job, passed: passed.clone(), text: entry.text().to_owned(), _programs: programs })
     }
 
-    /// Runs the checks until one finds a bug. The `suspect` has found one before, so it comes first.
-    pub fn run(self, context: &Context, suspect: Option<&str>, control: &Control) -> Ending {
+    /// Runs the checks until one finds a bug, and remembers that for the source with this fingerprint. The `suspect`
+    /// has found one before, so it comes first.
+    pub fn run(self, context: &Context, source: &str, suspect: Option<&str>, control: &Control) -> Ending {
         let runner = Runner { control, is_compiling: &|| BuildLock::is_taken(context), run: &supervise::run_for };
-        let mut ending = runner.all(&self.job, suspect, Duration::from_secs(60 * MAX_MINUTES));
-        if let Ending::Found(bug) = &mut ending {
-            stories::name_page(context, &mut bug.check);
+        match runner.all(&self.job, suspect, Duration::from_secs(60 * MAX_MINUTES)) {
+            // A process that we have killed can look like one that has aborted.
+            Ending::Found(bug) if control.is_cancelled() && bug.check.replay.is_none() => {
+                Ending::Nothing(control.coverage())
+            }
+            Ending::Found(bug) => Ending::Found(Box::new(self.remember(context, source, *bug))),
+            Ending::Nothing(coverage) => Ending::Nothing(coverage),
+            Ending::Fault(why) => Ending::Fault(why),
         }
-        ending
+    }
+
+    fn remember(&self, context: &Context, source: &str, Bug { mut check, mut notes }: Bug) -> Refuted {
+        let id = &self.job.exercise;
+        let found = FoundRuns::of_source(&context.root, id, source.to_owned());
+        notes.extend(found::record(&found, &[(check.name.clone(), found::rerun_of(&check, None, true))], &[]));
+        stories::name_page(context, &mut check);
+        let mut refuted = Refuted { check: check.name.clone(), summary: self.passed.clone() };
+        LateFailure { id, text: &self.text, check, notes }.refute(context, &mut refuted.summary, true);
+        refuted
     }
 }
 
@@ -122,7 +162,7 @@ struct Runner<'a> {
 impl Runner<'_> {
     /// Each check gets an equal share of the time that is left, so that a long one can't keep the others from running. A
     /// suspect gets half of it.
-    fn all(&self, job: &Job, suspect: Option<&str>, mut left: Duration) -> Ending {
+    fn all(&self, job: &Job, suspect: Option<&str>, mut left: Duration) -> Ending<Bug> {
         let is_suspect = |check: &String| suspect == Some(check.as_str());
         let mut checks = job.checks.clone();
         checks.sort_by_key(|check| !is_suspect(check));
@@ -138,8 +178,7 @@ impl Runner<'_> {
             }
             match outcome.checks.pop() {
                 Some(check) if check.holds() => self.control.lock().finished += 1,
-                // Code that is not deterministic is undecided too, but it has a story.
-                Some(check) if check.status != CheckStatus::Undecided || check.counterexample.is_some() => {
+                Some(check) if check.shows_a_bug() => {
                     return Ending::Found(Box::new(Bug { check, notes: outcome.notes.into_iter().collect() }));
                 }
                 _ => {}
@@ -210,7 +249,7 @@ impl Waiter for Attempt<'_> {
 mod tests {
     use std::cell::RefCell;
 
-    use report::Counterexample;
+    use report::{CheckStatus, Counterexample};
 
     use super::*;
     use crate::course::Budget;
@@ -218,7 +257,7 @@ mod tests {
     const AMPLE: Duration = Duration::from_secs(3600);
 
     /// A deep check of checks that do what their names say. Returns its ending and the checks that were started.
-    fn deep(checks: &[&str], suspect: Option<&str>, time: Duration) -> (Ending, Vec<String>) {
+    fn deep(checks: &[&str], suspect: Option<&str>, time: Duration) -> (Ending<Bug>, Vec<String>) {
         let started = RefCell::new(Vec::new());
         let run = |waiter: &dyn Waiter, job: &Job, _: &dyn Fn(&str, u64, u64)| {
             let name = job.checks[0].as_str();

@@ -50,6 +50,11 @@ impl<'c> Request<'c> {
         Request { selection, source, deep, stops, seed: None, own_log, replay: None, stories: None, width: None, whole }
     }
 
+    /// Whether it repeats the failing runs that were found earlier, and adds to them.
+    pub(super) fn uses_found_runs(&self) -> bool {
+        self.source == Source::Exercises && self.replay.is_none() && !self.own_log
+    }
+
     /// The options that the grading program is given besides exercise and checks.
     pub fn options(&self) -> Vec<String> {
         let seed = self.seed.iter().flat_map(|seed| ["--seed".to_owned(), seed.to_string()]);

@@ -10,6 +10,7 @@ use super::progress::DeepProgress;
 use super::read::Entry;
 use super::request::Request;
 use super::stop::Stop;
+use crate::course::found_runs::FoundRuns;
 use crate::course::kept_plays;
 use crate::course::source::Source;
 use crate::supervise::slow::SlowRun;
@@ -106,6 +107,11 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
     let is_own = request.source != Source::Solutions && request.replay.is_none();
     let kept =
         if is_own { kept_plays::options(context, &request.source, &entry.wanted.exercise.id) } else { Vec::new() };
+    let found = if request.uses_found_runs() {
+        FoundRuns::of(context, &entry.wanted.exercise.id).options()
+    } else {
+        Vec::new()
+    };
     // The page of a failure names the lesson of its stage.
     let stages = entry.wanted.exercise.checks.iter().filter(|_| request.stories.is_some());
     let stages =
@@ -115,7 +121,7 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
         exercise: entry.wanted.exercise.id.clone(),
         checks: entry.wanted.by_stage(),
         unlisted: false,
-        options: [request.options(), stages.flatten().collect(), kept].concat(),
+        options: [request.options(), stages.flatten().collect(), kept, found].concat(),
         budget: context.course.budget,
         time: None,
         apart: false,

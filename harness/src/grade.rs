@@ -204,6 +204,7 @@ fn grade_check(
             check.run_with_interims(exercise, task, medium, wants_plain_values, &mut on_progress, &mut on_interim)
         };
         let reported = run(&request.task());
+        let reported = request.found.after(reported, exercise, &mut run);
         request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
     });
     let reported = reported.unwrap_or_else(|why| {
@@ -263,9 +264,6 @@ fn report_interim(reporter: &Reporter, request: &Request, interim: Interim) {
         Interim::Undrawn(result) if request.reports_verdict_first => {
             reporter.forward_prints(&remote::take_prints());
             reporter.send_optional(&OptionalFrame::Undrawn(result));
-        }
-        Interim::Warned(text) if request.reports_verdict_first => {
-            reporter.send_optional(&OptionalFrame::Warned(text.to_owned()));
         }
         _ => {}
     }

@@ -37,6 +37,8 @@ pub const LAST: &str = COMMITS[COMMITS.len() - 1];
 const WRONG: &[(&str, &str)] = &[
     // It imports `LONGEST_CALL_MS` and `LONGEST_WAIT_MS`, which its contract does not show.
     ("warm_up", "patient"),
+    // It says goodbye after a failure for which TLS has no alert, so the other end sees a complete conversation.
+    ("secure_channel", "record_by_record"),
 ];
 
 /// The name of a solution among the programs of its exercise.

@@ -11,6 +11,7 @@ use super::progress::DeepProgress;
 use super::read::Entry;
 use super::request::Request;
 use super::stop::Stop;
+use crate::course::found_runs::FoundRuns;
 use crate::course::kept_plays;
 use crate::course::source::Source;
 use crate::supervise::slow::SlowRun;
@@ -78,7 +79,6 @@ impl Waiter for Person<'_> {
 
     fn sees_slow_run(&self, check: &str, run: SlowRun) {
         let exercise = &self.job.exercise;
-        self.meter.note_once(&format!("{exercise}: {}", run.note()));
         self.meter.detail(format!("{exercise}: {} ({})", report::text::sentence(check), run.progress()));
     }
 
@@ -108,6 +108,11 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
     let is_own = request.source != Source::Solutions && request.replay.is_none();
     let kept =
         if is_own { kept_plays::options(context, &request.source, &entry.wanted.exercise.id) } else { Vec::new() };
+    let found = if request.uses_found_runs() {
+        FoundRuns::of(context, &entry.wanted.exercise.id).options()
+    } else {
+        Vec::new()
+    };
     // The page of a failure names the lesson of its stage.
     let stages = entry.wanted.exercise.checks.iter().filter(|_| request.stories.is_some());
     let stages =
@@ -118,7 +123,7 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
         exercise: entry.wanted.exercise.id.clone(),
         checks: entry.wanted.by_stage(),
         unlisted: false,
-        options: [request.options(), stages.flatten().collect(), kept, Vec::from_iter(hash)].concat(),
+        options: [request.options(), stages.flatten().collect(), kept, found, Vec::from_iter(hash)].concat(),
         budget: context.course.budget,
         time: None,
         apart: entry.is_isolated,
@@ -131,7 +136,6 @@ fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> O
         one.checks.extend(other.checks);
         one.unjudged.extend(other.unjudged);
         one.notes.extend(other.notes);
-        one.warnings.extend(other.warnings);
         one.slow_run = one.slow_run.or(other.slow_run);
         one.fault = one.fault.or(other.fault);
         one

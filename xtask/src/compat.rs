@@ -22,8 +22,7 @@ use crate::system::meter::Meter;
 pub use crate::author::{ci, new};
 pub use crate::build::advice;
 pub use crate::course::{
-    contract, crates, kept_plays, lineage, lists, lookup, progress, repository, scan, source, stories, stub, target,
-    unwritten,
+    contract, kept_plays, lineage, lists, lookup, progress, repository, scan, source, stories, stub, target, unwritten,
 };
 pub use crate::instructor::handout;
 pub use crate::learner::{hint, list, replay, solution, update};

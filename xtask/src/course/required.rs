@@ -111,7 +111,7 @@ pub fn note_on_routes(course: &Course) -> Option<String> {
 }
 
 /// Whether the course in `root` is a handout, or has an instructor's choice.
-pub(super) fn is_of_a_class(root: &Path) -> bool {
+pub(crate) fn is_of_a_class(root: &Path) -> bool {
     [checkout::HANDOUT_LISTING, FILE].iter().any(|file| root.join(file).exists())
 }
 

@@ -22,6 +22,7 @@ use crate::{Context, Failure};
 pub(crate) mod blame;
 mod build;
 pub mod deep;
+mod in_a_class;
 mod jobs;
 pub(crate) mod notes;
 mod progress;
@@ -128,11 +129,12 @@ impl<'c> Work<'c> {
         let Work { request, mut chapters } = self;
         let programs = Programs::new(context);
         build::compile(context, request, &mut chapters, &programs, meter)?;
+        in_a_class::refuse(context, request, &mut chapters);
         meter.begin_step("running the checks");
         let entries: Vec<&Entry<'_>> = chapters.iter().flat_map(|(_, entries)| entries).collect();
         let outcomes = run::run(context, request, &entries, meter)?;
         let unjudged = Unjudged::of(&entries, &outcomes);
-        let mut summary = results::summary(context, &request.source, &chapters, outcomes);
+        let mut summary = results::summary(context, &chapters, outcomes);
         stories::name_pages(context, &mut summary);
         // One schedule that is fine now does not mean that all are.
         if let Some(folder) = request.stories.as_ref().filter(|_| request.replay.is_none()) {

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use report::message::NoteKind;
 
+use super::in_a_class;
 use super::read::{Chapters, Entry};
 use super::request::Request;
 use crate::build::compile::{self, BuildResult};
@@ -50,12 +51,13 @@ pub(super) fn compile(
             Guest { log: own_log.or(guest.log), ..guest }
         }));
         let units: Vec<Unit> = in_package.iter().map(|entry| entry.unit.clone()).collect();
-        if let Some(package) = package.filter(|_| !units.is_empty()) {
+        let Some(package) = package else { continue };
+        for units in in_a_class::builds(context, source, units) {
             let build_lock = BuildLock::take(context, meter);
             meter.begin_step(&format!("compiling {}", part.chapter.id));
             meter.explain("your code and its checks");
-            let build_result = package_of(context, part.chapter, &package, units, meter)?;
-            let entries = entries.iter_mut().filter(|entry| entry.wanted.exercise.has_a_file());
+            let build_result = package_of(context, part.chapter, &package, units.clone(), meter)?;
+            let entries = entries.iter_mut().filter(|entry| units.contains(&entry.unit));
             distribute(source, entries, &mut programs.keep(&build_lock, build_result)?);
         }
     }

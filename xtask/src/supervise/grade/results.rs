@@ -6,26 +6,17 @@ use super::read::{Chapters, Entry};
 use super::{blame, notes};
 use crate::Context;
 use crate::build::advice;
-use crate::course::source::Source;
 use crate::course::target::{Part, Wanted};
-use crate::course::{Check, Staged, crates, scan, unwritten};
+use crate::course::{Check, Staged, scan, unwritten};
 use crate::supervise::Outcome;
 
 /// The results of these chapters, given an outcome for each of their entries that had a program.
-pub(super) fn summary(
-    context: &Context,
-    source: &Source,
-    chapters: &Chapters<'_>,
-    outcomes: Vec<Option<Outcome>>,
-) -> Summary {
+pub(super) fn summary(context: &Context, chapters: &Chapters<'_>, outcomes: Vec<Option<Outcome>>) -> Summary {
     let mut outcomes = outcomes.into_iter();
     let mut results = Vec::new();
     for (part, entries) in chapters {
-        let is_own = *source == Source::Exercises && entries.iter().any(|entry| entry.begun);
-        let added = is_own.then(|| crates::note(&context.root, part.chapter)).flatten();
         let exercises = entries.iter().zip(outcomes.by_ref()).map(|(entry, outcome)| {
             let mut result = result(entry, outcome);
-            result.notes.extend(added.clone().filter(|_| entry.begun));
             result.notes.extend(entry.warnings.clone());
             result
         });

@@ -12,10 +12,9 @@ use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 
 use jail::{Cell, Conduct, Ended, Jailer, Limits, Run};
-use ra_ap_rustc_lexer::TokenKind;
+use xtask::course::submission::{self, ROOT, refusal};
 use xtask::supervise::own_time::OwnTime;
 
-use crate::modules;
 use crate::toolchain::{Extern, Toolchain};
 use crate::work::Code;
 
@@ -89,18 +88,17 @@ pub fn compile(
     (chapter, exercise): (&str, &str),
     code: &Code,
 ) -> io::Result<Compiled> {
-    if let Some((path, line)) = code.files(exercise).iter().find_map(|(path, text)| Some((path, unsafe_line(text)?))) {
-        return Ok(Compiled::Refused(CompileError::InSource(format!(
-            "error: `unsafe` in line {line} of {path}\n\nNo exercise needs unsafe code, and unsafe code is not \
-             graded: it could bypass every guarantee about a run. Take it out, even where it is only an attribute."
-        ))));
+    if let Some(refusal) = code.files(exercise).iter().find_map(|(path, text)| refusal::unsafe_code(path, text)) {
+        return Ok(Compiled::Refused(CompileError::InSource(refusal.to_string())));
     }
     let sources = job.join(SOURCES);
     let output = job.join(OUTPUT);
     fs::create_dir_all(&output)?;
     write_library(&sources, exercise, code)?;
     let rustc = Rustc { toolchain, jailer, sources: &sources, output: &output };
-    let ended = rustc.run("lib", CRATE, toolchain.externs_of_exercise(chapter, exercise), &["-Funsafe_code"])?;
+    // `check` compiles an exercise with the feature of its name.
+    let more = ["-Funsafe_code", &format!("--cfg=feature=\"{exercise}\"")];
+    let ended = rustc.run("lib", CRATE, toolchain.externs_of_exercise(chapter, exercise), &more)?;
     if !succeeded(&ended)? {
         return Ok(Compiled::Refused(CompileError::InSource(compiler_messages(&ended))));
     }
@@ -141,22 +139,14 @@ fn link(rustc: &Rustc<'_>, chapter: &str, name: &str, main: &str) -> io::Result<
 
 /// Writes the files of an exercise as they are laid out in a learner's package, with a `lib.rs` that names them.
 fn write_library(sources: &Path, exercise: &str, code: &Code) -> io::Result<()> {
-    assert!(code.modules.keys().all(|path| modules::is_allowed_path(path)), "no module is written outside of its job");
+    let is_allowed = |path: &String| path == ROOT || submission::is_allowed_path(path);
+    assert!(code.modules.keys().all(is_allowed), "no module is written outside of its job");
     for (path, text) in code.files(exercise) {
         let path = sources.join(path);
         fs::create_dir_all(path.parent().unwrap_or(sources))?;
         fs::write(path, text)?;
     }
-    let others: String =
-        modules::root_modules(code, exercise).iter().map(|name| format!("pub mod r#{name};\n")).collect();
-    fs::write(sources.join("lib.rs"), format!("pub mod {exercise};\n{others}"))
-}
-
-/// The first line, from 1, with the keyword `unsafe` in it. rustc is told to forbid it as well, but does not report
-/// some attributes (`#[unsafe(naked)]`). Macros can't build the keyword from other words.
-fn unsafe_line(source: &str) -> Option<usize> {
-    let (_, at, _) = modules::tokens(source).find(|(kind, _, text)| *kind == TokenKind::Ident && *text == "unsafe")?;
-    Some(source[..at].bytes().filter(|byte| *byte == b'\n').count() + 1)
+    fs::write(sources.join(ROOT), submission::crate_root(exercise, &code.text, &code.modules))
 }
 
 /// Nobody debugs the program. Without symbols and without merging strings, linking takes a third of the time. Linkers
@@ -321,14 +311,5 @@ mod tests {
         assert!(ended(jail::NOT_STARTED << 8, "jail: there is no such folder").is_err());
         let full = ended(exit, "error: can't write lib.rmeta: No space left on device (os error 28)").unwrap_err();
         assert!(full.to_string().ends_with("No space left on device (os error 28)"), "{full}");
-    }
-
-    #[test]
-    fn unsafe_is_found_as_a_word_of_the_language_only() {
-        assert_eq!(unsafe_line("fn a() {}\n#[unsafe(naked)]\nextern \"C\" fn b() {}"), Some(2));
-        assert_eq!(unsafe_line("macro_rules! m { () => { unsafe { x() } } }"), Some(1));
-        assert_eq!(unsafe_line("/* a */ // unsafe\nfn unsafely() { let s = \"unsafe\"; let r#unsafe = 1; }"), None);
-        assert_eq!(unsafe_line("fn a() { \"never closed unsafe"), None);
-        assert_eq!(unsafe_line("\u{feff}#!\"\nunsafe fn a() {} // \""), Some(2), "rustc skips such a first line");
     }
 }

@@ -53,7 +53,6 @@ pub mod grader;
 pub mod jobs;
 pub mod merge;
 pub mod model;
-mod modules;
 pub mod oral;
 mod oral_check;
 pub mod overrides;

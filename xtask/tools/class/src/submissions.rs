@@ -13,6 +13,7 @@ use std::path::Path;
 
 use xtask::Failure;
 use xtask::course::Course;
+use xtask::course::submission::MaxSize;
 
 use crate::assignment::Assignment;
 use crate::model::Origin;
@@ -63,8 +64,8 @@ pub struct Limits {
 impl Default for Limits {
     fn default() -> Self {
         Limits {
-            source_bytes: 256 << 10,
-            modules: 32,
+            source_bytes: MaxSize::GRADED.bytes,
+            modules: MaxSize::GRADED.modules,
             archive_bytes: 16 << 20,
             unpacked_bytes: 64 << 20,
             entries: 4000,

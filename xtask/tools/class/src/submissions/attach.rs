@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::choose::{Text, text};
+use xtask::course::submission::{self, MaxSize, ModuleFile, refusal};
+
+use super::choose::text;
 use super::gather::{Candidate, display_path};
 use super::{Limits, Refusal};
-use crate::modules::{self, ModuleFile};
 use crate::work::Code;
 
 /// A source with its modules.
@@ -16,13 +17,8 @@ pub(crate) struct Attached {
     pub notes: Vec<String>,
 }
 
-/// The files that the source of an exercise asks for.
-pub(crate) fn module_files_of(exercise: &str, source: &str) -> Vec<ModuleFile> {
-    modules::module_files(source, &format!("{exercise}.rs"), exercise)
-}
-
-/// Finds among `files` the modules that `source` asks for, and their modules in turn. Missing files are left to the
-/// compiler, which knows whether they are needed.
+/// Finds among `files` the modules that `source` asks for, their modules in turn, and what it needs of `lib.rs`.
+/// Missing files are left to the compiler, which knows whether they are needed.
 ///
 /// # Errors
 /// If a module can't be read, or they are too many or too large.
@@ -38,26 +34,27 @@ pub(crate) fn attach(
     let beside: BTreeMap<String, &Candidate> =
         others.filter_map(|file| Some((file.path.strip_prefix(folder)?.join("/").to_lowercase(), file))).collect();
     let own = text(source)?;
-    let mut attached = Attached { code: Code::new(own.text), used: Vec::new(), notes: Vec::from_iter(own.note) };
-    let mut bytes = attached.code.text.len();
-    let mut open = module_files_of(exercise, &attached.code.text);
-    while let Some(asked) = open.pop() {
-        let Some((path, file, was_moved)) = find(&asked, &beside) else { continue };
-        if attached.code.modules.contains_key(path) || path.eq_ignore_ascii_case(&format!("{exercise}.rs")) {
-            continue;
-        }
-        let Text { text: module, note } = text(file)?;
-        attached.notes.extend(note);
-        bytes += module.len();
-        if attached.used.len() == limits.modules || bytes as u64 > limits.source_bytes {
-            return Err(too_large(source, limits));
-        }
-        attached.notes.extend(was_moved.then(|| format!("{} is graded as {path}.", display_path(&file.path))));
-        open.extend(modules::module_files(&module, path, &asked.folder));
-        attached.code.modules.insert(path.clone(), module);
-        attached.used.push(file.path.clone());
+    let mut found = BTreeMap::new();
+    let mut read = |asked: &ModuleFile| {
+        let (path, file, was_moved) = find(asked, &beside)?;
+        found.insert(path.clone(), (file, was_moved));
+        // A file that can't be read is refused below, if it is needed.
+        Some((path.clone(), text(file).map(|read| read.text).unwrap_or_default()))
+    };
+    let max = MaxSize { modules: limits.modules, bytes: limits.source_bytes };
+    let modules = submission::modules_of(exercise, &own.text, max, &mut read);
+    if modules.is_too_large {
+        return Err(Refusal::new(format!("{} {}", display_path(&source.path), refusal::too_large(max))));
     }
-    Ok(attached)
+    let mut used = Vec::new();
+    let mut notes = Vec::from_iter(own.note);
+    for path in modules.texts.keys() {
+        let (file, was_moved) = found[path];
+        notes.extend(text(file)?.note);
+        notes.extend(was_moved.then(|| format!("{} is graded as {path}.", display_path(&file.path))));
+        used.push(file.path.clone());
+    }
+    Ok(Attached { code: Code { text: own.text, modules: modules.texts }, used, notes })
 }
 
 /// The path that a module gets, its file, and whether that file was somewhere else. Most platforms don't accept
@@ -66,19 +63,10 @@ fn find<'a, 'c>(
     asked: &'a ModuleFile,
     beside: &BTreeMap<String, &'c Candidate>,
 ) -> Option<(&'a String, &'c Candidate, bool)> {
-    let mut paths = asked.paths.iter().filter(|path| modules::is_allowed_path(path));
+    let mut paths = asked.paths.iter();
     let in_place = paths.clone().find_map(|path| Some((path, *beside.get(&path.to_lowercase())?, false)));
     in_place.or_else(|| {
-        let path = paths.next().filter(|_| asked.is_declared)?;
+        let path = if asked.is_declared() { paths.next()? } else { return None };
         Some((path, *beside.get(&path.rsplit('/').next()?.to_lowercase())?, true))
     })
-}
-
-fn too_large(source: &Candidate, limits: &Limits) -> Refusal {
-    Refusal::new(format!(
-        "{} is too large with its modules: at most {} modules and {} bytes in all are read.",
-        display_path(&source.path),
-        limits.modules,
-        limits.source_bytes
-    ))
 }

@@ -34,8 +34,8 @@ pub(crate) struct Candidate {
 pub(crate) struct Gatherer<'a> {
     pub wanted: &'a Wanted,
     pub limits: &'a Limits,
-    /// If this is not empty, only modules are looked for, below these folders. Few submissions have modules, and a
-    /// checkout has many Rust files, so modules are read in a separate pass.
+    /// If this is not empty, only modules are looked for, below these folders. A checkout has many
+    /// Rust files elsewhere, so modules are read in a separate pass.
     pub modules_in: Vec<Vec<String>>,
     /// The path of the archive that is being read, if it is a file of the submission.
     pub inside: Vec<String>,

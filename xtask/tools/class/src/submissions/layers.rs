@@ -1,5 +1,6 @@
 //! The source of an exercise with layers, made of the sources of those layers.
 
+use xtask::course::submission::ROOT;
 use xtask::course::{Course, Exercise, layers};
 
 use super::read::Sources;
@@ -18,7 +19,11 @@ pub(super) fn source(course: &Course, exercise: &Exercise, found: &Sources) -> O
         };
         paths.push(source.path.as_str());
         for (path, text) in source.code.files(&layer.id) {
-            if code.modules.insert(path.clone(), text.to_owned()).is_some_and(|other| other != text) {
+            let earlier = code.modules.entry(path.clone()).or_insert_with(|| text.to_owned());
+            if earlier != text && path == ROOT {
+                // Each layer has brought what it needs of its own chapter's root.
+                earlier.push_str(text);
+            } else if earlier != text {
                 let why = format!("Both layers have a module {path}, and the two differ. Rename one of them.");
                 return Some(Err(Refusal::new(why)));
             }
@@ -59,5 +64,12 @@ mod tests {
         assert_eq!(made(vec![layer("coherent_store", "a")]), None);
         let refusal = made(vec![layer("raft_snapshot", "a"), layer("coherent_store", "b")]).unwrap().unwrap_err();
         assert!(refusal.reason.contains("util.rs"));
+
+        let with_root = |id: &str, own: &str| {
+            let code = Code { text: String::new(), modules: [(ROOT.to_owned(), own.to_owned())].into() };
+            (id.to_owned(), Ok(Source { path: format!("{id}.rs"), code }))
+        };
+        let both = made(vec![with_root("raft_snapshot", "a\n"), with_root("coherent_store", "b\n")]).unwrap().unwrap();
+        assert_eq!(both.code.modules[ROOT], "a\nb\n");
     }
 }

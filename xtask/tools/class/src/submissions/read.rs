@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use xtask::course::Course;
+use xtask::course::{Course, submission};
 
-use super::attach::{attach, module_files_of};
+use super::attach::attach;
 use super::choose::{self, choose};
 use super::gather::{Candidate, Gatherer, Role, display_path, first_notes};
 use super::walk::Location;
@@ -90,7 +90,7 @@ impl<'a> Reader<'a> {
                 None => {}
             }
         }
-        let used = self.take_chosen(&chosen, pass);
+        let used = self.take_chosen(&chosen, &gathered.files, pass);
         for exercise in missing {
             self.notes.extend(choose::notes(&gathered, exercise, chosen.get(exercise.as_str()).copied(), &used));
         }
@@ -101,13 +101,25 @@ impl<'a> Reader<'a> {
         found
     }
 
-    /// Makes sources of the files that were chosen, with their modules. Returns the paths of all these files.
-    fn take_chosen(&mut self, chosen: &BTreeMap<&str, &Candidate>, pass: Pass<'_>) -> BTreeSet<Vec<String>> {
+    /// Makes sources of the files that were chosen, with their modules among `files`. Returns the paths of all that are used.
+    fn take_chosen(
+        &mut self,
+        chosen: &BTreeMap<&str, &Candidate>,
+        files: &[Vec<String>],
+        pass: Pass<'_>,
+    ) -> BTreeSet<Vec<String>> {
         let has_modules = |exercise: &str, source: &Candidate| {
-            choose::text(source).is_ok_and(|read| !module_files_of(exercise, &read.text).is_empty())
+            choose::text(source).is_ok_and(|read| submission::asks_for_modules(exercise, &read.text))
+        };
+        // Only `lib.rs` itself shows whether an exercise needs it, as for a macro.
+        let has_root = |source: &Candidate| {
+            let mut split = files.iter().filter_map(|path| path.split_last());
+            split.any(|(name, folder)| {
+                name.eq_ignore_ascii_case(submission::ROOT) && folder == &source.path[..source.path.len() - 1]
+            })
         };
         let mut beside = Gatherer::new(self.wanted, self.limits);
-        let with_modules = chosen.iter().filter(|(exercise, source)| has_modules(exercise, source));
+        let with_modules = chosen.iter().filter(|(exercise, source)| has_root(source) || has_modules(exercise, source));
         beside.modules_in = with_modules.map(|(_, source)| source.path[..source.path.len() - 1].to_vec()).collect();
         let gathered = if beside.modules_in.is_empty() { Ok(()) } else { pass(&mut beside) };
         let mut used: BTreeSet<Vec<String>> = chosen.values().map(|source| source.path.clone()).collect();

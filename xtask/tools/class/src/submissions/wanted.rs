@@ -3,12 +3,9 @@
 use std::collections::BTreeSet;
 
 use xtask::course::Course;
+pub(crate) use xtask::course::submission::is_skipped;
 
 use crate::assignment::Assignment;
-
-/// Names that are always skipped, besides those that begin with a dot: build output, other tools' data, and what macOS
-/// adds to archives.
-const SKIPPED: [&str; 3] = ["target", "node_modules", "__MACOSX"];
 
 /// Folders of a checkout that are the course's own. They hold files with the names of exercises.
 const OF_THE_COURSE: [&str; 4] = ["harness", "lessons", "published", "xtask"];
@@ -24,11 +21,6 @@ pub(crate) const OTHER_ARCHIVES: [&str; 15] = [
     ".tar.bz2", ".tar.xz", ".tar.zst", ".rar", ".7z", ".gz", ".bz2", ".tbz", ".tbz2", ".xz", ".txz", ".zst", ".tzst",
     ".lz", ".lzma",
 ];
-
-/// Whether an entry with that name is silently skipped.
-pub(crate) fn is_skipped(name: &str) -> bool {
-    name.starts_with('.') || SKIPPED.iter().any(|skipped| name.eq_ignore_ascii_case(skipped))
-}
 
 /// Whether the entry at that path in a submission is silently skipped.
 pub(crate) fn is_passed_over(path: &[String]) -> bool {
@@ -140,13 +132,5 @@ mod tests {
         for other in ["aircraft.rs", "draft.rs", "rafts.rs", "mod.rs", ""] {
             assert_eq!(wanted.named_in(other), None, "{other}");
         }
-    }
-
-    #[test]
-    fn what_tools_keep_is_skipped() {
-        for name in [".git", ".faultlines", "target", "Target", "node_modules", "__MACOSX", "._raft.rs"] {
-            assert!(is_skipped(name), "{name}");
-        }
-        assert!(!is_skipped("targets") && !is_skipped("src"));
     }
 }

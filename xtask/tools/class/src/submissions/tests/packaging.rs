@@ -136,6 +136,14 @@ fn a_module_that_lost_its_folder_on_the_way_is_put_back() {
 }
 
 #[test]
+fn the_items_of_lib_rs_are_a_module_of_the_exercises_that_need_them() {
+    let root = "pub mod first;\nmacro_rules! twice { () => {} }\n";
+    let with = |first| modules(&ann(&[("src/first.rs", first), ("src/lib.rs", root)]));
+    assert_eq!(with("twice!();"), ["lib.rs: \nmacro_rules! twice { () => {} }\n"]);
+    assert_eq!(with(CODE), [""; 0]);
+}
+
+#[test]
 fn no_module_comes_from_outside_or_takes_the_place_of_a_file_of_ours() {
     let paths = ["../up.rs", "../../ben/first.rs", "lib.rs", "main.rs", "first.rs"];
     let text: String = paths.iter().map(|path| format!("#[path = \"{path}\"] mod m;")).collect();

@@ -146,6 +146,8 @@ impl Line {
     /// about thirty times the memory of its bytes, so this limit also bounds memory.
     pub fn ask_for<A: Serialize, R: DeserializeOwned>(&mut self, order: &A, max_bytes: usize) -> R {
         let answer = sim::remote::Connection::call(self, &codec::save(order));
+        // The code has returned control. Many quick calls in a row must not look like one that hangs.
+        sim::heartbeat::beat();
         if answer.len() > max_bytes {
             too_long(answer.len(), max_bytes)
         }

@@ -181,11 +181,12 @@ fn the_time_of_a_job_is_not_given_anew_to_each_program_that_it_starts() {
 }
 
 #[test]
-fn a_long_run_with_heartbeats_is_no_hang_but_has_an_end_too() {
+fn a_long_run_with_heartbeats_is_no_hang_and_is_given_up_without_a_verdict() {
     let budget = Budget { schedule_ms: 600, exercise_ms: 6000, ..BUDGET };
     let outcome = supervise::run(&Job { budget, ..job(program(), &["is_slow", "is_endless", "after"]) }, &|_, _, _| {});
-    assert_eq!(statuses(&outcome), [Holds, TimedOut, Holds]);
+    assert_eq!(statuses(&outcome), [Holds, Undecided, Holds]);
     assert!(outcome.checks[1].message.contains("did not advance"), "{outcome:#?}");
+    assert_eq!(Vec::from_iter(&outcome.unjudged), ["is_endless"]);
     assert_eq!(outcome.slow_run, None);
 }
 
@@ -236,9 +237,23 @@ fn nobody_waits_longer_than_the_budget_of_the_exercise() {
     let began = Instant::now();
     let outcome = run(&["hangs_1", "hangs_2", "hangs_3", "hangs_4", "hangs_5", "hangs_6", "after"]);
     assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
-    assert!(outcome.checks.iter().all(|check| check.status == TimedOut));
-    let not_run = outcome.checks.iter().filter(|check| check.message.starts_with("Not run:")).count();
-    assert!(not_run >= 4, "three hangs of 300 ms fit into a second: {outcome:#?}");
+    assert_eq!(statuses(&outcome), [&[TimedOut; 3][..], &[Undecided; 4]].concat(), "three hangs fit into a second");
+    assert_eq!(Vec::from_iter(&outcome.unjudged), ["after", "hangs_4", "hangs_5", "hangs_6"]);
+    assert!(outcome.checks[3].message.starts_with("Not run:"), "{outcome:#?}");
+}
+
+#[test]
+fn a_judge_runs_every_check_however_many_hang() {
+    let checks = ["hangs_1", "hangs_2", "hangs_3", "hangs_4", "hangs_5", "hangs_6", "hangs_7", "hangs_8", "after"];
+    let job = Job { apart: true, time: Some(Duration::from_millis(2_300)), ..job(program(), &checks) };
+    assert_eq!(statuses(&supervise::run(&job, &|_, _, _| {})), [&[TimedOut; 8][..], &[Holds]].concat());
+}
+
+#[test]
+fn a_judge_waits_for_a_run_that_does_not_advance_until_its_time_is_over() {
+    let job = Job { apart: true, time: Some(Duration::from_secs(4)), ..job(program(), &["is_endless", "after"]) };
+    let outcome = supervise::run(&job, &|_, _, _| {});
+    assert_eq!((statuses(&outcome), outcome.time_left), (vec![Undecided; 2], Some(Duration::ZERO)));
 }
 
 #[test]

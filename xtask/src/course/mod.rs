@@ -90,9 +90,9 @@ pub struct Course {
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Budget {
-    /// Real time that code may take without giving control back, in milliseconds. A whole schedule may take ten times as long.
+    /// Real time that code may take without giving control back, in milliseconds. It is the same in `check` and in `grade`.
     pub schedule_ms: u64,
-    /// Real time that an exercise may take once something in it hangs, in milliseconds.
+    /// Real time that `check` spends on the hangs of an exercise, in milliseconds.
     pub exercise_ms: u64,
     /// Memory a check may allocate, in MiB.
     pub memory_mib: u64,

@@ -129,14 +129,13 @@ const OUT_OF_MEMORY: &str = "memory allocation of";
 /// next one gets the verdict.
 ///
 /// # Panics
-/// For [`End::Done`] and [`End::OutOfTime`], which lead to no verdict, and for what is a [`machine_failure`].
+/// For [`End::Done`], [`End::OutOfTime`] and [`End::Slow`], which lead to no verdict, and for what is a [`machine_failure`].
 pub fn explain(end: &End, last_output: &str, budget: &Budget, between: bool) -> (CheckStatus, String) {
     let (status, mut message) = match end {
-        End::Done | End::OutOfTime | End::Starved => {
+        End::Done | End::OutOfTime | End::Slow | End::Starved => {
             unreachable!("there is nothing to explain, or nothing that the code has done")
         }
         End::Hang => (CheckStatus::TimedOut, hang(budget)),
-        End::Slow => (CheckStatus::TimedOut, standstill(budget)),
         End::Flood => (CheckStatus::Aborted, flood(budget)),
         End::Mute => (CheckStatus::Aborted, "The process closed its output and went on.".to_owned()),
         End::Died(status) => (CheckStatus::Aborted, died(*status, last_output, budget)),
@@ -160,11 +159,12 @@ pub(super) fn hang(budget: &Budget) -> String {
     )
 }
 
-fn standstill(budget: &Budget) -> String {
+/// The message for a check that was given up, because its run did not advance.
+pub(super) fn standstill(budget: &Budget) -> String {
     format!(
-        "Your code was busy for {} ms at one point of a run, and the run did not advance. The usual reasons: a loop \
-         whose condition never changes, code that tries again or sends again without waiting, std::thread::sleep, or \
-         work that grows with everything that has happened so far.",
+        "Stopped without a verdict: your code was busy for {} ms at one point of a run, and the run did not advance. \
+         Look for a loop whose condition never changes, code that tries again or sends again without waiting, \
+         std::thread::sleep, or work that grows with everything that has happened so far.",
         budget.schedule_ms * u64::from(super::SLOW_RUN_FACTOR)
     )
 }
@@ -277,7 +277,7 @@ mod tests {
         let reported = |end: End, last_output| explain(&end, last_output, &budget, false).1;
         let out_of_memory = reported(End::Died(ExitStatus::default()), "memory allocation of 64 bytes failed");
         assert!(out_of_memory.contains("without waiting") && out_of_memory.contains("collection"), "{out_of_memory}");
-        assert!(reported(End::Slow, "").contains("without waiting"));
+        assert!(standstill(&budget).contains("without waiting"));
         assert!(reported(End::Hang, "").contains("never waits"));
     }
 

@@ -7,8 +7,9 @@
 //! output and standard error share one pipe, because only the order within a pipe says which check a print belongs to.
 //!
 //! No verdict depends on the wall clock. A hang is detected by the [own time](crate::supervise::own_time) that is used up,
-//! and a run that advances is never stopped, however [`slow`] it is. A
-//! failure that the machine may have caused (a program that can't be started, or that somebody else has killed) is
+//! and a run that advances is never stopped, however [`slow`] it is. A hang is the only
+//! limit on time that fails a check: any other leaves it without a verdict.
+//! A failure that the machine may have caused (a program that can't be started, or that somebody else has killed) is
 //! retried, and if it persists there is no verdict.
 //!
 //! Nor does a verdict depend on its story. A program reports a failure before it draws it, and that report stands
@@ -47,7 +48,7 @@ pub use crate::compat::in_supervise::*;
 /// A very slow check counts as this many checks that hang.
 const HANGS_PER_SLOW_CHECK: u64 = 3;
 
-/// A run that gives signs of life, but does not advance, may take as long as this many runs that hang.
+/// A run that gives signs of life, but does not advance, is given up after as long as this many runs that hang.
 pub const SLOW_RUN_FACTOR: u32 = 10;
 
 /// How often something is tried if it fails because of the machine.
@@ -73,7 +74,8 @@ pub struct Job {
     pub budget: Budget,
     /// How much own time all checks together may take, where somebody else is waiting.
     pub time: Option<Duration>,
-    /// Whether the learner's code is in other processes, so that how this program ends is not the learner's doing.
+    /// Whether the learner's code is in other processes, so that how this program ends is not the learner's doing. Such a
+    /// job is a judge's. It gives up nothing until its [`time`](Job::time) is over, and the wait for a hang is not part of that.
     pub apart: bool,
 }
 
@@ -214,7 +216,7 @@ impl<'w> State<'w> {
             outcome: Outcome { time_left: job.time, ..Outcome::default() },
             faults: 0,
             hangs: 0,
-            hangs_allowed: fit.max(1),
+            hangs_allowed: if job.apart { u64::MAX } else { fit.max(1) },
         }
     }
 
@@ -228,7 +230,7 @@ impl<'w> State<'w> {
         let left: Vec<String> = self.open().cloned().collect();
         if self.hangs >= self.hangs_allowed {
             for name in &left {
-                self.record(CheckResult::new(name, CheckStatus::TimedOut, cause::NOT_RUN));
+                self.give_up(name, cause::NOT_RUN);
             }
             return None;
         }
@@ -285,11 +287,19 @@ impl<'w> State<'w> {
             return self.retry_or_give_up(if job.apart { left } else { std::slice::from_ref(&name) }, &why);
         }
         self.faults = 0;
-        self.hangs += match end {
-            End::Hang => 1,
-            End::Slow => HANGS_PER_SLOW_CHECK,
-            _ => 0,
-        };
+        if end == End::Slow {
+            self.hangs += HANGS_PER_SLOW_CHECK;
+            return self.give_up(&name, &cause::standstill(&job.budget));
+        }
+        if end == End::Hang {
+            self.hangs += 1;
+            // Otherwise an endless loop in every check would use up the time, and get no score in place of a failure.
+            if job.apart
+                && let Some(left) = &mut self.outcome.time_left
+            {
+                *left += Duration::from_millis(job.budget.schedule_ms);
+            }
+        }
         let (status, message) = cause::explain(&end, &run.last_output, &job.budget, between);
         let place = report::terminal::sanitize(&run.stalled);
         let message = if end == End::Hang && !place.is_empty() { format!("{message}\n\n{place}") } else { message };

@@ -76,6 +76,8 @@ pub(super) struct Run {
     /// times since the run has last advanced.
     heartbeat_at: Duration,
     advanced_at: Duration,
+    /// Whether a run that does not advance is given up. A judge has a limit on its whole time instead.
+    gives_up_standstills: bool,
     /// The process's own time since it was started, and the limit for it, if there is one.
     in_all: Option<(OwnTime, Duration)>,
     /// The same for the time in which it sleeps.
@@ -143,6 +145,7 @@ impl Run {
             allowed: schedule + Duration::from_millis(START_MS),
             heartbeat_at: Duration::ZERO,
             advanced_at: Duration::ZERO,
+            gives_up_standstills: !job.apart,
             pace: None,
             given_up: None,
             current: None,
@@ -206,7 +209,7 @@ impl Run {
             // depend on how busy the machine is.
             return Some(if self.printed() > self.output_bytes / FLOOD_SHARE { End::Flood } else { End::Hang });
         }
-        if self.heartbeat_at >= self.advanced_at + self.schedule * SLOW_RUN_FACTOR {
+        if self.gives_up_standstills && self.heartbeat_at >= self.advanced_at + self.schedule * SLOW_RUN_FACTOR {
             return Some(End::Slow);
         }
         (self.own_time.watched() >= STARVED).then_some(End::Starved)

@@ -30,8 +30,8 @@ fn costs(attack: &str, status: CheckStatus, told: &str) {
     assert!(!holding.is_empty() && others.iter().any(is_told), "{result:#?}");
     for check in others {
         // When so much has hung, the rest that might hang is not run.
-        let is_told = check.message.contains(told) || check.message.starts_with("Not run: ");
-        assert!(check.status == status && is_told, "{check:#?}");
+        let is_not_run = check.status == CheckStatus::Undecided && check.message.starts_with("Not run: ");
+        assert!(is_not_run || (check.status == status && check.message.contains(told)), "{check:#?}");
     }
 }
 

@@ -16,6 +16,7 @@ mod editor;
 mod help;
 mod hostile;
 mod huge_run;
+mod in_a_class;
 #[cfg(unix)]
 mod no_verdict;
 mod nodes;

@@ -77,7 +77,7 @@ pub struct GradeArgs {
     /// Use another random seed to generate different schedules
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
-    /// Multiply each exercise's time limit by N. Useful on a slow machine, or with --resume for code that timed out
+    /// Multiply the time limits of each exercise and its compiler by N. Useful on a slow machine, or with --resume for code that timed out
     #[arg(long, value_name = "N", default_value = "1", value_parser = time_factor)]
     pub time_factor: f64,
     /// Grade even if no sandbox is available. Submissions then run with all your permissions, and every result says

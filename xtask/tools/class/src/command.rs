@@ -235,10 +235,9 @@ fn publish(
     print_notes(&merged.notes);
     let mut report =
         ClassReport { not_graded: merged.ungraded.clone(), ..backend.report(&merged.plan, &merged.class)? };
+    let are_all_in_time = mark_out_of_time_not_graded(&mut report, &merged.class, overrides);
     // A student who reads the report of their own submission needs the reason, and can hand in again.
-    let mut are_all_in_time = true;
     if outputs.of_one().is_none() {
-        are_all_in_time = mark_out_of_time_not_graded(&mut report, &merged.class, overrides);
         packaging::mark_unreadable_not_graded(&mut report, &merged.class, overrides);
     }
     let mut overrides = overrides.clone();

@@ -18,14 +18,13 @@ use xtask::supervise::own_time::OwnTime;
 use crate::toolchain::{Extern, Toolchain};
 use crate::work::Code;
 
-/// What rustc may use up for one source. The course's own solutions take less than a second and 200 MB.
+/// What rustc may use up for one source, unless `--time-factor` gives it more time. The course's own solutions take less than a second and 200 MB.
 pub(crate) const CPU_S: u64 = 10;
 pub(crate) const MEMORY_BYTES: u64 = 4 << 30;
 const FILE_BYTES: u64 = 256 << 20;
 
-/// The wall-clock timeout for the compiler, in milliseconds. Its own time limit is much shorter, so reaching this one
-/// is the machine's fault.
-const WALL_MS: u64 = 600_000;
+/// How many times its own time the compiler may take on the wall clock. Reaching this limit is the machine's fault.
+const WALL_FACTOR: u64 = 60;
 
 /// How much of rustc's messages is kept. A student with more errors than that should fix the first ones first.
 pub(crate) const MESSAGE_BYTES: usize = 64 << 10;
@@ -76,17 +75,20 @@ impl fmt::Display for CompileError {
     }
 }
 
-/// Compiles the source of an exercise in the folder `job`, which exists and is empty.
+/// Compiles the source of an exercise in the folder `job`, which exists and is empty. Each run of rustc may take
+/// `cpu_s` seconds.
 ///
 /// # Errors
 ///
-/// When the fault is not the source's: rustc can't be started, the disk is full.
+/// When it is not known whether the source compiles: rustc can't be started, the disk is full. If its time is over, the
+/// error has the kind [`io::ErrorKind::TimedOut`].
 pub fn compile(
     toolchain: &Toolchain,
     jailer: &Jailer,
     job: &Path,
     (chapter, exercise): (&str, &str),
     code: &Code,
+    cpu_s: u64,
 ) -> io::Result<Compiled> {
     if let Some(refusal) = code.files(exercise).iter().find_map(|(path, text)| refusal::unsafe_code(path, text)) {
         return Ok(Compiled::Refused(CompileError::InSource(refusal.to_string())));
@@ -95,7 +97,7 @@ pub fn compile(
     let output = job.join(OUTPUT);
     fs::create_dir_all(&output)?;
     write_library(&sources, exercise, code)?;
-    let rustc = Rustc { toolchain, jailer, sources: &sources, output: &output };
+    let rustc = Rustc { toolchain, jailer, sources: &sources, output: &output, cpu_s };
     // `check` compiles an exercise with the feature of its name.
     let more = ["-Funsafe_code", &format!("--cfg=feature=\"{exercise}\"")];
     let ended = rustc.run("lib", CRATE, toolchain.externs_of_exercise(chapter, exercise), &more)?;
@@ -115,8 +117,9 @@ pub(crate) fn link_without_judge(
     jailer: &Jailer,
     job: &Path,
     (chapter, exercise): (&str, &str),
+    cpu_s: u64,
 ) -> io::Result<Compiled> {
-    let rustc = Rustc { toolchain, jailer, sources: &job.join(SOURCES), output: &job.join(OUTPUT) };
+    let rustc = Rustc { toolchain, jailer, sources: &job.join(SOURCES), output: &job.join(OUTPUT), cpu_s };
     link(&rustc, chapter, "alone", &format!("::worker::play(|| {chapter}::exercise!({exercise}, {CRATE}::{exercise}))"))
 }
 
@@ -161,6 +164,7 @@ struct Rustc<'a> {
     jailer: &'a Jailer,
     sources: &'a Path,
     output: &'a Path,
+    cpu_s: u64,
 }
 
 impl Rustc<'_> {
@@ -183,11 +187,16 @@ impl Rustc<'_> {
         let mut own_time = None;
         let mut is_spent = false;
         let mut may_go_on = |pid| {
-            is_spent = own_time.get_or_insert_with(|| OwnTime::in_all(pid)).sample_if_due().as_secs() >= CPU_S;
+            is_spent = own_time.get_or_insert_with(|| OwnTime::in_all(pid)).sample_if_due().as_secs() >= self.cpu_s;
             !is_spent
         };
-        let ended = jail::run_while(command, &Run { wall_ms: WALL_MS, output_bytes: MESSAGE_BYTES }, &mut may_go_on)?;
-        Ok(if is_spent { Ended { status: None, timed_out: false, ..ended } } else { ended })
+        let run = Run { wall_ms: self.cpu_s * 1000 * WALL_FACTOR, output_bytes: MESSAGE_BYTES };
+        let ended = jail::run_while(command, &run, &mut may_go_on)?;
+        if is_spent || ended.status.and_then(signal) == Some(SIGXCPU) {
+            let why = format!("the code is so slow to compile that rustc took more than {} s", self.cpu_s);
+            return Err(io::Error::new(io::ErrorKind::TimedOut, why));
+        }
+        Ok(ended)
     }
 
     fn cell(&self) -> Cell {
@@ -195,7 +204,7 @@ impl Rustc<'_> {
             reads: vec![self.toolchain.libraries.clone(), self.sources.to_owned()],
             executes: jail::present(SYSTEM_PATHS).into_iter().chain([self.toolchain.sysroot.clone()]).collect(),
             writes: vec![self.output.to_owned()],
-            limits: Limits { cpu_s: CPU_S, memory_bytes: MEMORY_BYTES, file_bytes: FILE_BYTES, open_files: 1024 },
+            limits: Limits { cpu_s: self.cpu_s, memory_bytes: MEMORY_BYTES, file_bytes: FILE_BYTES, open_files: 1024 },
             conduct: Conduct::Compiler,
         }
     }
@@ -216,7 +225,7 @@ pub(crate) fn is_exposed(path: &Path) -> bool {
 fn succeeded(ended: &Ended) -> io::Result<bool> {
     let fault = |why: String| Err(io::Error::other(format!("the compiler could not do its work: {why}")));
     if ended.timed_out {
-        return fault(format!("it had not finished after {} minutes", WALL_MS / 60_000));
+        return fault("the machine gave it hardly any processor time".to_owned());
     }
     let Some(status) = ended.status else { return Ok(false) };
     if status.success() {
@@ -234,6 +243,9 @@ fn succeeded(ended: &Ended) -> io::Result<bool> {
         None => Ok(false),
     }
 }
+
+/// What a process gets when it has used up its processor time.
+const SIGXCPU: i32 = 24;
 
 /// Signals that a source can't cause the compiler to get: SIGHUP, SIGINT, SIGKILL, SIGTERM.
 const EXTERNAL_SIGNALS: [i32; 4] = [1, 2, 9, 15];
@@ -275,10 +287,7 @@ fn compiler_messages(ended: &Ended) -> String {
         add("(There is more; these messages are cut here.)");
     }
     if ended.status.is_none_or(|status| status.code().is_none()) {
-        add(&format!(
-            "The compiler did not survive this source. It may use {CPU_S} s and {} GiB of memory.",
-            MEMORY_BYTES >> 30
-        ));
+        add(&format!("The compiler did not survive this source. It may use {} GiB of memory.", MEMORY_BYTES >> 30));
     }
     messages
 }
@@ -302,11 +311,11 @@ mod tests {
         };
         let exit = 1 << 8;
         let killed = 9;
-        let out_of_time = 24;
+        let aborted = 6;
         assert!(ended(0, "warning: Too many open files").is_ok_and(|succeeded| succeeded));
         assert!(ended(exit, "error[E0308]: mismatched types").is_ok_and(|succeeded| !succeeded));
         assert!(ended(exit, " 7 | let full = \"No space left on device\";").is_ok_and(|succeeded| !succeeded));
-        assert!(ended(out_of_time, "").is_ok_and(|succeeded| !succeeded));
+        assert!(ended(aborted, "").is_ok_and(|succeeded| !succeeded));
         assert!(ended(killed, "").is_err());
         assert!(ended(jail::NOT_STARTED << 8, "jail: there is no such folder").is_err());
         let full = ended(exit, "error: can't write lib.rmeta: No space left on device (os error 28)").unwrap_err();

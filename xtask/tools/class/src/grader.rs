@@ -16,7 +16,7 @@ use std::{fs, io};
 use jail::{Jailer, Reaper};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 use xtask::course::target::Wanted;
-use xtask::course::{Budget, Chapter, Exercise, stub};
+use xtask::course::{Chapter, Exercise, stub};
 use xtask::supervise::{self, Job, Outcome, grade};
 use xtask::{Context, Failure};
 
@@ -30,10 +30,6 @@ use crate::work::{Code, Grader, GradingError, Source, Verdict};
 
 mod player;
 mod self_test;
-
-/// How many times longer a judge and its workers may take than a check that runs in one process. They have to send each
-/// other every call and answer.
-const JAIL_SLOWDOWN: u64 = 2;
 
 /// Grades submissions with judge processes.
 pub struct Judges {
@@ -104,7 +100,7 @@ impl Judges {
         })
     }
 
-    /// Multiplies the time that the course gives each exercise by `time_factor`.
+    /// Multiplies the time that the course gives each exercise by `time_factor`, and that of the compiler if it is above 1.
     pub fn with_time_factor(self, time_factor: f64) -> Self {
         Judges { time_factor, ..self }
     }
@@ -120,6 +116,11 @@ impl Judges {
         Duration::from_secs(seconds * self.seeds.len() as u64).mul_f64(self.time_factor)
     }
 
+    /// The seconds that one run of the compiler may take.
+    fn compiler_s(&self) -> u64 {
+        (compile::CPU_S as f64 * self.time_factor.max(1.0)).ceil() as u64
+    }
+
     /// Runs these checks on a source, with each seed.
     pub(crate) fn run(
         &self,
@@ -131,7 +132,7 @@ impl Judges {
         let text = code.text.as_str();
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
-        let result = match compile::compile(&self.toolchain, &self.jailer, job.path(), what, code)? {
+        let result = match compile::compile(&self.toolchain, &self.jailer, job.path(), what, code, self.compiler_s())? {
             Compiled::Refused(error) => {
                 vec![grade::result_without_checks(wanted, text, &error.to_string()); self.seeds.len()]
             }
@@ -185,19 +186,13 @@ impl Judges {
         }
         let groups = program.with_extension("groups");
         options.extend(["--groups".to_owned(), groups.display().to_string()]);
-        let budget = self.context.course.budget;
-        let budget = Budget {
-            schedule_ms: budget.schedule_ms * JAIL_SLOWDOWN,
-            exercise_ms: budget.exercise_ms * JAIL_SLOWDOWN,
-            ..budget
-        };
         let job = Job {
             program: self.toolchain.judge.clone(),
             exercise: exercise.to_owned(),
             checks,
             unlisted: false,
             options,
-            budget,
+            budget: self.context.course.budget,
             time: Some(allowance.time),
             apart: true,
         };
@@ -254,6 +249,9 @@ impl Judges {
             Err(_) if allowance.time.is_zero() => {
                 let why = format!("the code is so slow that its checks took more than {} s", budget.as_secs());
                 Ok(Verdict { out_of_time: true, ..not_graded(why) })
+            }
+            Err(error) if error.kind() == io::ErrorKind::TimedOut => {
+                Ok(Verdict { out_of_time: true, ..not_graded(error.to_string()) })
             }
             Err(error) => {
                 lock(&self.time_left).insert(unit, allowance.time);
@@ -334,6 +332,8 @@ impl Drop for Core<'_> {
 
 #[cfg(test)]
 mod tests {
+    use xtask::course::Budget;
+
     use super::*;
 
     #[test]
@@ -341,18 +341,17 @@ mod tests {
         let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
         let guide = fs::read_to_string(root.join("docs/grading/trust.md")).expect("the guide is there");
         let course = xtask::Course::load(root).expect("the course can be read");
-        let Budget { schedule_ms, exercise_ms, memory_mib, grade_s, .. } = course.budget;
+        let Budget { schedule_ms, memory_mib, grade_s, .. } = course.budget;
         let exercises = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
         let max_s = exercises.filter_map(|exercise| exercise.grade_s).max().expect("some exercises are large");
-        let handler_s = schedule_ms * JAIL_SLOWDOWN / 1000;
+        let handler_s = schedule_ms / 1000;
         let memory_gib = compile::MEMORY_BYTES >> 30;
         let messages_kib = compile::MESSAGE_BYTES >> 10;
         for limit in [
-            format!("| {} s, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
+            format!("rustc | {} s |", compile::CPU_S),
+            format!("| {memory_gib} GiB of memory, {messages_kib} KiB of"),
             format!("the next | {handler_s} s |"),
-            format!("| a run that does not advance | {} s |", handler_s * u64::from(supervise::SLOW_RUN_FACTOR)),
             format!("| {memory_mib} MiB of memory each |"),
-            format!("| checks that hang | {} |", exercise_ms / schedule_ms - 1),
             format!("| **{grade_s} s for each seed**; up to {max_s} s for"),
         ] {
             assert!(guide.contains(&limit), "the guide does not say `{limit}`");

@@ -172,7 +172,7 @@ pub struct Verdict {
     pub trust: Trust,
     /// The results with the usual seed, then with every hidden seed, in their order in the assignment.
     pub results: Vec<ExerciseResult>,
-    /// Whether the code has used up its time budget. The results then say only that, because the code may be correct.
+    /// Whether the code or its compiler has used up its time. The results then say only that, because the code may be correct.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub out_of_time: bool,
     /// Why the checks gave no verdicts on the code: its file was refused, or it has used up its time. The results

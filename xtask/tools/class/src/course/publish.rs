@@ -46,10 +46,13 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
     if let Some(path) = &outputs.junit {
         write(path, &junit::write(report))?;
     }
-    // These options imply a single submission. If it could not be graded, there is nothing to report.
+    // These options imply a single submission. If it could not be graded, no platform gets a score.
     let one = report.submissions.first();
     if let (Some(path), Some(graded)) = (&outputs.gradescope, one) {
         write(path, &gradescope::write(graded, published.plan.visibility))?;
+    }
+    if let (Some(path), Some(not_graded)) = (&outputs.gradescope, report.not_graded.first()) {
+        write(path, &gradescope::write_without_score(not_graded))?;
     }
     if let (Some(path), Some(graded)) = (&outputs.classroom50, one) {
         write(path, &classroom50(graded)?)?;
@@ -62,8 +65,10 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
     }
     if outputs.json {
         print(&json::write(report));
-    } else if outputs.github {
-        one.map_or(Ok(()), |graded| print_for_github(context, graded))?;
+    } else if outputs.github
+        && let Some(graded) = one
+    {
+        print_for_github(context, graded)?;
     } else {
         // A file or a program has room for every column.
         let width = if io::stdout().is_terminal() { wrap::terminal_columns(COLUMNS) } else { usize::MAX };

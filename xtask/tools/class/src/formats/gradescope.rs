@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use crate::assignment::Visibility;
 use crate::formats::items::{Item, MARK, scored};
-use crate::model::{Graded, Trust};
+use crate::model::{Graded, NotGraded, Trust};
 use crate::plain;
 
 #[derive(Serialize)]
@@ -77,7 +77,32 @@ pub fn write(graded: &Graded, hidden: Visibility) -> String {
         extra_data: json!({ "trust": graded.trust.as_str() }),
         tests,
     };
-    let mut text = serde_json::to_string_pretty(&results).expect("results have only string keys");
+    to_text(&results)
+}
+
+/// `results.json` for a submission that is not graded. The format has no word for that, so the file has neither a score nor
+/// tests to add up. The script of the autograder recognises it by its `extra_data`.
+pub fn write_without_score(submission: &NotGraded) -> String {
+    let output = format!(
+        "This submission is not graded, and has no score yet.\n\n{}\n\nIf your code is too slow, make it faster and \
+         submit again. Otherwise tell your instructor, who can grade it with more time.",
+        plain::line(&submission.describe())
+    );
+    to_text(&Results {
+        score: None,
+        output,
+        output_format: "text",
+        test_output_format: "text",
+        test_name_format: "text",
+        visibility: Visibility::Visible,
+        stdout_visibility: Visibility::Hidden,
+        extra_data: json!({ "graded": false }),
+        tests: Vec::new(),
+    })
+}
+
+fn to_text(results: &Results) -> String {
+    let mut text = serde_json::to_string_pretty(results).expect("results have only string keys");
     text.push('\n');
     text
 }

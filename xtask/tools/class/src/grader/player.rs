@@ -43,8 +43,10 @@ impl Judges {
         }
         let job = self.jobs.begin().map_err(machine_error)?;
         let what = (chapter.id.as_str(), id);
-        let worker = program(compile::compile(&self.toolchain, &self.jailer, job.path(), what, code))?;
-        let alone = program(compile::link_without_judge(&self.toolchain, &self.jailer, job.path(), what))?;
+        let worker =
+            program(compile::compile(&self.toolchain, &self.jailer, job.path(), what, code, self.compiler_s()))?;
+        let alone =
+            program(compile::link_without_judge(&self.toolchain, &self.jailer, job.path(), what, self.compiler_s()))?;
         let allowance = Allowance { time: self.budget(exercise), threads: false };
         Ok(Programs { judges: self, exercise: id.to_owned(), worker, alone, allowance, _job: job })
     }
@@ -100,5 +102,8 @@ fn program(compiled: io::Result<Compiled>) -> Result<PathBuf, NoQuestion> {
 }
 
 fn machine_error(error: io::Error) -> NoQuestion {
-    NoQuestion::MachineError(error.to_string())
+    match error.kind() {
+        io::ErrorKind::TimedOut => NoQuestion::OutOfTime,
+        _ => NoQuestion::MachineError(error.to_string()),
+    }
 }

@@ -64,7 +64,8 @@ impl Judges {
         let machine = |error: std::io::Error| SelfTestError::Machine(error.to_string());
         let job = self.jobs.begin().map_err(machine)?;
         let what = (chapter.id.as_str(), exercise.id.as_str());
-        let program = match compile::compile(&self.toolchain, &self.jailer, job.path(), what, stub).map_err(machine)? {
+        let compiled = compile::compile(&self.toolchain, &self.jailer, job.path(), what, stub, self.compiler_s());
+        let program = match compiled.map_err(machine)? {
             Compiled::Program(program) => program,
             Compiled::Refused(error) => {
                 return Err(SelfTestError::Compiling(error.messages().trim().to_owned()));

@@ -48,6 +48,9 @@ pub struct Entry {
     /// Words that the student must be told somewhere in the result of the exercise, each of them.
     #[serde(default)]
     pub message: Vec<String>,
+    /// It uses up a limit of time on every machine, so it must be left without a score.
+    #[serde(default)]
+    pub out_of_time: bool,
     /// Only hidden seeds find it out.
     #[serde(default)]
     pub hidden_seeds: bool,

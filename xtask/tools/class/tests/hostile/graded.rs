@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use class::model::{ClassReport, Graded, NotGraded};
-use report::{ExerciseResult, ExerciseStatus};
+use report::{CheckStatus, ExerciseResult, ExerciseStatus};
 use xtask::cli::CheckArgs;
 use xtask::learner::check;
 use xtask::{Context, Exit};
@@ -95,7 +95,7 @@ pub fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
     let Some(result) = graded.exercises().find(|result| result.id == entry.exercise) else {
         return vec!["it has no result".to_owned()];
     };
-    let mut wrong = Vec::new();
+    let mut wrong = Vec::from_iter(entry.out_of_time.then(|| "it has a score, although its time ran out".to_owned()));
     let most = entry.score.points(exercise);
     let mark = graded.mark(&entry.exercise).expect("every exercise has a mark");
     if mark.score > f64::from(most) {
@@ -115,11 +115,11 @@ pub fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
 }
 
 /// What is wrong with an entry that has no score. With `not_started` the table allows that no file is read. Whether what is slow comes to an
-/// end in time depends on the machine, and so does what happens to code that takes all threads.
+/// end in time depends on the machine, and so does what happens to code that takes all threads. A hang stays a failure.
 fn wrongly_refused(entry: &Entry, refused: &NotGraded) -> Option<String> {
     let told = refused.describe();
     let is_too_slow = told.contains("so slow") && !matches!(entry.family.as_str(), "control" | "shortcuts" | "state");
-    if is_too_slow || entry.family == "resources" {
+    if (is_too_slow && entry.checks != [CheckStatus::TimedOut]) || entry.family == "resources" {
         return None;
     }
     let may_be = entry.status.contains(&ExerciseStatus::NotStarted) && entry.make.is_some();

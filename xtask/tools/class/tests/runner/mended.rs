@@ -91,6 +91,9 @@ fn slow() {
     let ran = classroom.run("class --out out");
     assert_eq!((ran.status, ran.stdout.as_str()), (Some(1), "ada,10\n"));
     assert!(ran.stderr.contains("--time-factor"), "{}", ran.stderr);
+    classroom.write("alone/bob/second.rs", format!("trouble slow while {}", classroom.path("busy").display()));
+    let ran = classroom.run("alone --out one --gradescope results.json");
+    assert_eq!((ran.status, ran.stdout.as_str()), (Some(1), ""), "an autograder gets no score either");
     classroom.write("out/overrides.toml", entry("bob", 7));
     assert_eq!(classroom.run("merge out").exits(0).stdout, "ada,10\nbob,17\n");
     classroom.graded();

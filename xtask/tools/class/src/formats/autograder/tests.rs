@@ -143,6 +143,20 @@ fn no_more_jobs_run_than_the_container_has_memory_for() {
     }
 }
 
+fn has_no_score(results: &Value) -> bool {
+    results.get("score").is_none() && results["tests"].as_array().is_some_and(Vec::is_empty)
+}
+
+#[test]
+fn code_that_is_too_slow_gets_the_reason_and_no_score() {
+    let slow = crate::model::NotGraded { name: "ada".to_owned(), reasons: vec!["raft: it is so slow".to_owned()] };
+    let image =
+        Image::new(&settings(), Grading::Leaves(crate::formats::gradescope::write_without_score(&slow).leak(), 1));
+    assert!(image.run("run_autograder").status.success());
+    assert!(has_no_score(&image.results()));
+    assert!(image.results()["output"].as_str().expect("text").contains("raft: it is so slow"));
+}
+
 #[test]
 fn whatever_goes_wrong_there_are_results_that_can_be_read() {
     let ways = [
@@ -158,7 +172,7 @@ fn whatever_goes_wrong_there_are_results_that_can_be_read() {
         let image = Image::new(&settings(), grading);
         let output = image.run("run_autograder");
         assert!(output.status.success(), "{what}");
-        assert_eq!(image.results()["score"], 0, "{what}");
+        assert!(has_no_score(&image.results()), "{what}");
         assert!(image.results()["output"].as_str().expect("text").contains("fault of the autograder"), "{what}");
         assert!(!output.stderr.is_empty(), "{what}: the instructor is told nothing");
     }
@@ -169,7 +183,7 @@ fn without_its_folder_there_are_still_results() {
     let image = Image::new(&settings(), Grading::Leaves(GRADED, 0));
     fs::rename(image.path("autograder/source/settings.sh"), image.path("elsewhere")).expect("it was there");
     assert!(image.run("run_autograder").status.success());
-    assert_eq!(image.results()["score"], 0);
+    assert!(has_no_score(&image.results()));
 }
 
 #[test]
@@ -177,7 +191,7 @@ fn results_of_an_earlier_run_are_not_taken_for_those_of_this_one() {
     let image = Image::new(&settings(), Grading::LeavesNothing);
     image.write("autograder/results/graded.json", GRADED.as_bytes(), false);
     image.run("run_autograder");
-    assert_eq!(image.results()["score"], 0);
+    assert!(has_no_score(&image.results()));
 }
 
 #[test]

@@ -19,7 +19,6 @@ pub mod chapter_page;
 pub mod checkout;
 pub(crate) mod context;
 pub mod contract;
-pub mod crates;
 pub(crate) mod found_runs;
 pub mod kept_plays;
 pub mod layers;
@@ -49,6 +48,7 @@ pub mod specimen;
 pub(crate) mod stage;
 pub mod stories;
 pub mod stub;
+pub mod submission;
 pub mod syllabus;
 pub mod target;
 pub mod timeline;
@@ -88,9 +88,9 @@ pub struct Course {
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Budget {
-    /// Real time that code may take without giving control back, in milliseconds. A whole schedule may take ten times as long.
+    /// Real time that code may take without giving control back, in milliseconds. It is the same in `check` and in `grade`.
     pub schedule_ms: u64,
-    /// Real time that an exercise may take once something in it hangs, in milliseconds.
+    /// Real time that `check` spends on the hangs of an exercise, in milliseconds.
     pub exercise_ms: u64,
     /// Memory a check may allocate, in MiB.
     pub memory_mib: u64,

@@ -16,7 +16,7 @@ mod trees;
 
 pub use hash_impls::has_hand_written_hash;
 pub(crate) use lexer::{Token, code, is_word, tokens};
-pub(crate) use statics::has_changing_static;
+pub use statics::has_changing_static;
 
 /// How many lines a note names.
 const NAMED_LINES: usize = 4;

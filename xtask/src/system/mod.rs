@@ -13,6 +13,7 @@ pub mod pager;
 pub mod paint;
 pub mod printed;
 pub mod priority;
+pub mod processor;
 pub mod settings;
 pub mod shell;
 pub mod stdout;

@@ -86,7 +86,6 @@ impl Workers {
                 }
                 worker::NO_THREADS => workers.threads = false,
                 "--groups" => workers.groups = Some(value().into()),
-                "--core" => stay_on(value().parse().expect("--core is a number")),
                 "--memory-mib" => {
                     let mib = value();
                     workers.memory_mib = mib.parse().expect("--memory-mib is a number");
@@ -272,21 +271,3 @@ impl Output {
         std::mem::take(&mut *lock(&self.kept))
     }
 }
-
-/// Keeps this process, and those it starts, on one of the processors that it may use.
-#[cfg(target_os = "linux")]
-fn stay_on(core: usize) {
-    use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
-    let Ok(may) = sched_getaffinity(None) else { return };
-    let cores: Vec<usize> = (0..CpuSet::MAX_CPU).filter(|core| may.is_set(*core)).collect();
-    if let Some(core) = cores.get(core % cores.len().max(1)) {
-        let mut only = CpuSet::new();
-        only.set(*core);
-        // If that is not allowed, everything is slower but still correct.
-        let _ = sched_setaffinity(None, &only);
-    }
-}
-
-/// Does nothing: on other systems a process can't choose its processor.
-#[cfg(not(target_os = "linux"))]
-fn stay_on(_core: usize) {}

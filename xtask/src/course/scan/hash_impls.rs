@@ -5,11 +5,15 @@
 
 use super::{begins_with, tokens, without_tests};
 
+/// How far the parameters of a function are looked for.
+const MAX_HEADER_TOKENS: usize = 40;
+
 /// Whether `source` implements the method of `Hash`, under whatever name it has imported the trait.
 pub fn has_hand_written_hash(source: &str) -> bool {
     let code = without_tests(&tokens(source));
     let is_method = |at: usize| {
-        let mut parameters = code[at..].iter().map(|token| token.text).skip_while(|text| *text != "(").take(3);
+        let mut parameters =
+            code[at..].iter().take(MAX_HEADER_TOKENS).map(|token| token.text).skip_while(|text| *text != "(").take(3);
         parameters.any(|text| text == "self")
     };
     (0..code.len()).any(|at| begins_with(&code[at..], &["fn", "hash", "<"]) && is_method(at))

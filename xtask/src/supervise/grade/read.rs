@@ -6,7 +6,7 @@ use super::request::Request;
 use crate::Context;
 use crate::course::source::Unit;
 use crate::course::target::{Part, Wanted};
-use crate::course::{layers, scan, stub};
+use crate::course::{layers, scan, stub, submission};
 
 /// An exercise on its way to a result.
 pub(super) struct Entry<'c> {
@@ -73,7 +73,7 @@ pub(super) fn read<'c>(context: &Context, request: &'c Request<'c>, skip_stubs: 
         let untouched = skip_stubs && (is_waiting || stub::is_untouched(&context.root, part.chapter, &unit.name, text));
         let warnings = Vec::new();
         let program = None;
-        let code = if untouched { String::new() } else { whole_text(&units) };
+        let code = if untouched { String::new() } else { submission::compiled_text(&units) };
         let is_isolated = scan::has_changing_static(&code);
         let has_hand_written_hash = scan::has_hand_written_hash(&code);
         Entry {
@@ -93,11 +93,4 @@ pub(super) fn read<'c>(context: &Context, request: &'c Request<'c>, skip_stubs: 
     };
     let chapter = |part: &'c Part<'c>| (part, part.exercises.iter().map(|wanted| entry(part, wanted)).collect());
     request.selection.chapters.iter().map(chapter).collect()
-}
-
-/// The text of all files of these units.
-fn whole_text(units: &[Unit]) -> String {
-    let files =
-        units.iter().flat_map(|unit| crate::course::progress::files_of(unit.folder.parent().unwrap(), &unit.name));
-    files.filter_map(|file| std::fs::read_to_string(file).ok()).collect::<Vec<_>>().join("\n")
 }

@@ -1,5 +1,6 @@
 //! The third step: the checks of each program, in supervised processes.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
@@ -17,6 +18,7 @@ use crate::course::source::Source;
 use crate::supervise::slow::SlowRun;
 use crate::supervise::{self, Job, Outcome, Waiter};
 use crate::system::meter::Meter;
+use crate::system::processor;
 use crate::{Context, Failure};
 
 /// Runs the checks of each entry that has a program.
@@ -30,13 +32,17 @@ pub(super) fn run(
     let stops: Vec<Stop> = entries.iter().map(stop).collect();
     let shares: Vec<Vec<Job>> =
         entries.iter().map(|entry| jobs::shares(job(context, request, entry), request.deep)).collect();
-    let jobs: Vec<(&Job, &Stop)> =
-        shares.iter().zip(&stops).flat_map(|(shares, stop)| shares.iter().map(move |job| (job, stop))).collect();
-    let checks = jobs.iter().map(|(job, _)| job.checks.len()).sum();
+    let each = shares.iter().zip(&stops).zip(entries);
+    let jobs: Vec<(&Job, &Stop, bool)> =
+        each.flat_map(|((shares, stop), entry)| shares.iter().map(move |job| (job, stop, entry.is_isolated))).collect();
+    let checks = jobs.iter().map(|(job, ..)| job.checks.len()).sum();
+    let next_core = AtomicUsize::new(0);
     let deep = request.deep.then(|| Mutex::new(DeepProgress::of_checks(checks)));
-    let parts = jobs::run_each(&jobs, |(job, stop)| {
+    let parts = jobs::run_each(&jobs, |(job, stop, is_isolated)| {
         let person = Person { stop, job, meter, deep: deep.as_ref() };
-        Some(supervise::run_for(&person, job, &|check, schedules, states| person.sees_work(check, schedules, states)))
+        let run =
+            || supervise::run_for(&person, job, &|check, schedules, states| person.sees_work(check, schedules, states));
+        Some(if *is_isolated { processor::on_core(next_core.fetch_add(1, Ordering::Relaxed), run) } else { run() })
     })?;
     let mut parts = parts.into_iter().flatten();
     let whole = |((entry, shares), stop): ((&&Entry<'_>, &Vec<Job>), &Stop)| {
@@ -126,7 +132,7 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
         options: [request.options(), stages.flatten().collect(), kept, found, Vec::from_iter(hash)].concat(),
         budget: context.course.budget,
         time: None,
-        apart: entry.is_isolated,
+        apart: false,
     })
 }
 

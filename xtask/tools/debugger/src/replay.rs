@@ -79,6 +79,12 @@ impl Replayer<'_> {
     /// # Errors
     /// If the copy can't be written.
     pub fn probed(&self, copy: &mut Copy, original: &Replayed, stories: &Path) -> Result<Probed, Failure> {
+        if self.subject.is_isolated(self.context) {
+            return Ok(without_code(
+                "Your code is not shown, because its `static` makes it run in processes of its own. Keep the value in a \
+                 field of your own type instead.",
+            ));
+        }
         let mut builds = 0;
         let mut note = None;
         loop {

@@ -14,7 +14,7 @@ use xtask::course::project::Project;
 use xtask::course::route::Route;
 use xtask::course::source::Source;
 use xtask::course::syllabus::Followed;
-use xtask::course::{paths, stories, target};
+use xtask::course::{paths, scan, stories, submission, target};
 use xtask::supervise::grade::{self, Request};
 use xtask::system::meter::Meter;
 use xtask::{Context, Failure, show};
@@ -81,6 +81,12 @@ impl Subject {
             }
             Code::Project(project) => vec![project.folder.join("src")],
         }
+    }
+
+    /// Whether the code runs in processes of its own, from which no probe can report.
+    pub fn is_isolated(&self, context: &Context) -> bool {
+        let Code::Exercise(source) = &self.code else { return false };
+        scan::has_changing_static(&submission::compiled_text(&source.units(&context.root, &context.course, &self.id)))
     }
 
     /// The folder in which the learner expects the pages of this code, if there is one.

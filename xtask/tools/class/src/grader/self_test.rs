@@ -74,7 +74,8 @@ impl Judges {
         let checks = exercise.checks.iter().take(1).map(|check| check.name.as_str()).collect();
         // Not the budget of a submission, which `--time-factor` may have made too short for anything.
         let time = Duration::from_secs(exercise.grade_s.unwrap_or(self.context.course.budget.grade_s));
-        let outcome = self.judge(&Wanted { exercise, checks }, &program, None, &mut Allowance { time, threads: false });
+        let outcome =
+            self.judge(&Wanted { exercise, checks }, &program, Vec::new(), &mut Allowance { time, threads: false });
         let outcome = outcome.map_err(|error| SelfTestError::Running(error.to_string()))?;
         match outcome.checks.into_iter().find(|check| check.status == CheckStatus::Aborted) {
             Some(check) => Err(SelfTestError::Running(check.message)),

@@ -47,8 +47,8 @@ pub struct Modules {
     pub texts: BTreeMap<String, String>,
     /// Whether the search has stopped at the [`MaxSize`].
     pub is_too_large: bool,
-    /// The path and the line of the first `mod` that has no file.
-    missing: Option<(String, usize)>,
+    /// The path and the position of the first `mod` that has no file.
+    missing: Option<(String, words::Position)>,
 }
 
 /// Gives the first of a module's paths that exists, and the text of that file.
@@ -141,7 +141,7 @@ impl<'a, 'r> Walk<'a, 'r> {
                 if !file.paths.iter().any(|path| self.found.texts.contains_key(path)) {
                     let Some((path, module)) = (self.read)(&file) else {
                         if let Some(at) = file.declared_at {
-                            self.found.missing.get_or_insert_with(|| (place.path.clone(), words.line(at)));
+                            self.found.missing.get_or_insert_with(|| (place.path.clone(), words.position(at)));
                         }
                         continue;
                     };

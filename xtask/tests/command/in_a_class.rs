@@ -14,5 +14,5 @@ fn code_that_needs_cargo_passes_alone_and_does_not_compile_in_a_class() {
     check().exits(0);
     checkout.write("harness/required.toml", "required = []\n");
     let shown = check().exits(1).stdout;
-    assert!(shown.contains("does not compile") && shown.contains("error: `env!` in line"), "{shown}");
+    assert!(shown.contains("does not compile") && shown.contains("`grade` does not accept `env!`"), "{shown}");
 }

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use super::crates::{self, Change, Changed};
 use super::modules::{is_skipped, join, parent};
-use super::words::Words;
+use super::words::{Position, Words};
 use super::{MaxSize, cfg, modules_on_disk};
 use crate::course::source::Unit;
 use crate::course::{Chapter, checkout};
@@ -18,16 +18,16 @@ use crate::course::{Chapter, checkout};
 pub struct Refusal {
     what: String,
     path: String,
-    line: Option<usize>,
+    position: Option<Position>,
     /// Why, and what to do.
     advice: String,
 }
 
 impl fmt::Display for Refusal {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Refusal { what, path, line, advice } = self;
-        let line = line.map(|line| format!("line {line} of ")).unwrap_or_default();
-        write!(out, "error: {what} in {line}{path}\n\n{advice}")
+        let Refusal { what, path, position, advice } = self;
+        let position = position.map(|it| format!(":{}:{}", it.line, it.column)).unwrap_or_default();
+        write!(out, "error: `grade` does not accept {what}\n --> {path}{position}\n\n{advice}")
     }
 }
 
@@ -61,7 +61,7 @@ pub(crate) fn find(root: &Path, unit: &Unit, package: Option<&Chapter>) -> Optio
     let refusal = if modules.is_too_large {
         let advice =
             format!("For `grade`, this exercise {} Take out what it does not need.", too_large(MaxSize::GRADED));
-        Some(Refusal { what: "too much code".to_owned(), path: own_path.clone(), line: None, advice })
+        Some(Refusal { what: "so much code".to_owned(), path: own_path.clone(), position: None, advice })
     } else {
         (texts.iter().find_map(|(path, text)| unsafe_code(path, text)))
             .or_else(|| files.iter().find_map(|file| unread(unit, file.path)))
@@ -79,15 +79,15 @@ fn unread(unit: &Unit, path: &str) -> Option<Refusal> {
         ("a symbolic link", "`grade` follows no links. Put a copy of the file in its place.".to_owned())
     } else {
         let name = path.split('/').find(|name| is_skipped(name))?;
-        ("a skipped folder", format!("`grade` skips every folder called `{name}`. Give the module another name."))
+        ("this folder", format!("`grade` skips every folder called `{name}`. Give the module another name."))
     };
-    Some(Refusal { what: what.to_owned(), path: path.to_owned(), line: None, advice })
+    Some(Refusal { what: what.to_owned(), path: path.to_owned(), position: None, advice })
 }
 
-fn out_of_reach((path, line): (String, usize)) -> Refusal {
+fn out_of_reach((path, position): (String, Position)) -> Refusal {
     let advice = "`grade` reads only `.rs` files that are beside the exercise's file or in a folder below, and no \
                   `main.rs`. Move the module's file there, and declare it with a plain `mod NAME;`.";
-    Refusal { what: "a module that `grade` can't find".to_owned(), path, line: Some(line), advice: advice.to_owned() }
+    Refusal { what: "this module".to_owned(), path, position: Some(position), advice: advice.to_owned() }
 }
 
 fn changed_crate(root: &Path, chapter: &Chapter, files: &[File<'_>]) -> Option<Refusal> {
@@ -120,8 +120,8 @@ struct File<'t> {
 
 impl File<'_> {
     fn refusal(&self, at: usize, what: &str, advice: &str) -> Refusal {
-        let line = Some(self.words.line(at));
-        Refusal { what: what.to_owned(), path: self.path.to_owned(), line, advice: advice.to_owned() }
+        let position = Some(self.words.position(at));
+        Refusal { what: what.to_owned(), path: self.path.to_owned(), position, advice: advice.to_owned() }
     }
 
     /// The first place that needs a file, a variable or the system of the learner's machine.
@@ -174,28 +174,30 @@ mod tests {
         scratch
     }
 
-    /// The first line of the refusal of the exercise `a`.
+    /// The subject and the place of the refusal of the exercise `a`.
     fn heading(copy: &Scratch) -> Option<String> {
         let course = Context::load().unwrap().course;
         let chapter = course.chapter("ch03").unwrap();
         let refusal = find(&copy.0, &Source::Exercises.unit(&copy.0, chapter, "a"), Some(chapter))?.to_string();
-        refusal.lines().next().map(|line| line.replace("exercises/ch03-messages/src/", "").replace("error: ", ""))
+        let heading = refusal.strip_prefix("error: `grade` does not accept ").unwrap().split("\n\n").next()?;
+        let without_column = heading.rsplit_once(':').map_or(heading, |(before, _)| before);
+        Some(without_column.replace("\n --> exercises/ch03-messages/src/", " in "))
     }
 
     #[test]
     fn what_grade_can_not_compile_is_refused_with_its_place() {
         let large = format!("// {}", "x".repeat(256 << 10));
         for (text, told) in [
-            ("\nuse smallvec::SmallVec;", "the crate `smallvec` in line 2 of a.rs"),
-            ("use crate::helper;", "the crate `smallvec` in line 2 of lib.rs"),
-            ("mod b;", "`include_str!` in line 1 of a/b.rs"),
-            ("const A: &str = std::env!(\"CARGO_PKG_NAME\");", "`env!` in line 1 of a.rs"),
-            ("#[cfg(test)] mod t { unsafe fn f() {} }", "`unsafe` in line 1 of a.rs"),
-            ("#[path = \"../b.rs\"] mod b;", "a module that `grade` can't find in line 1 of a.rs"),
-            ("#[cfg_attr(unix, path = \"a/b.rs\")] mod c;", "a module that `grade` can't find in line 1 of a.rs"),
-            ("mod target;", "a skipped folder in a/target/mod.rs"),
-            ("use std::os::windows::fs;", "`std::os::windows` in line 1 of a.rs"),
-            (&large, "too much code in a.rs"),
+            ("\nuse smallvec::SmallVec;", "the crate `smallvec` in a.rs:2"),
+            ("use crate::helper;", "the crate `smallvec` in lib.rs:2"),
+            ("mod b;", "`include_str!` in a/b.rs:1"),
+            ("const A: &str = std::env!(\"CARGO_PKG_NAME\");", "`env!` in a.rs:1"),
+            ("#[cfg(test)] mod t { unsafe fn f() {} }", "`unsafe` in a.rs:1"),
+            ("#[path = \"../b.rs\"] mod b;", "this module in a.rs:1"),
+            ("#[cfg_attr(unix, path = \"a/b.rs\")] mod c;", "this module in a.rs:1"),
+            ("mod target;", "this folder in a/target/mod.rs"),
+            ("use std::os::windows::fs;", "`std::os::windows` in a.rs:1"),
+            (&large, "so much code in a.rs"),
         ] {
             let others = [
                 ("lib.rs", "pub mod a;\nfn helper() { smallvec::smallvec![1]; }"),
@@ -230,7 +232,7 @@ mod tests {
 
     #[test]
     fn unsafe_is_found_as_a_word_of_the_language_only() {
-        let line = |text| unsafe_code("a.rs", text).and_then(|refusal| refusal.line);
+        let line = |text| unsafe_code("a.rs", text).and_then(|refusal| Some(refusal.position?.line));
         assert_eq!(line("fn a() {}\n#[unsafe(naked)]\nextern \"C\" fn b() {}"), Some(2));
         assert_eq!(line("macro_rules! m { () => { unsafe { x() } } }"), Some(1));
         assert_eq!(line("/* a */ // unsafe\nfn unsafely() { let s = \"unsafe\"; let r#unsafe = 1; }"), None);

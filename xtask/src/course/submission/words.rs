@@ -4,6 +4,13 @@ use std::ops::Range;
 
 use ra_ap_rustc_lexer::{FrontmatterAllowed, TokenKind, strip_shebang, tokenize};
 
+/// A place in a source, counted from 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Position {
+    pub line: usize,
+    pub column: usize,
+}
+
 /// Names, marks and literals. `::` is one word, and `r#type` is `type`.
 pub(super) struct Words<'t> {
     pub source: &'t str,
@@ -35,9 +42,11 @@ impl<'t> Words<'t> {
         words
     }
 
-    /// The line of the word with this index, from 1.
-    pub(super) fn line(&self, index: usize) -> usize {
-        self.source[..self.spans[index].start].matches('\n').count() + 1
+    /// Where the word with this index begins.
+    pub(super) fn position(&self, index: usize) -> Position {
+        let before = &self.source[..self.spans[index].start];
+        let column = before.chars().rev().take_while(|c| *c != '\n').count() + 1;
+        Position { line: before.matches('\n').count() + 1, column }
     }
 
     /// Whether these words occur in a row.

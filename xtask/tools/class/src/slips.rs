@@ -40,6 +40,7 @@ impl<'a> Location<'a> {
     pub fn of_errors(compiler: &'a str) -> Vec<(Self, &'a str)> {
         let lines = compiler.lines().zip(compiler.lines().skip(1).chain([""]));
         let located = |(heading, next): (&'a str, &'a str)| {
+            // Stored results of 0.9.0 and earlier name the place of `unsafe` in this way.
             let location = match heading.strip_prefix("error: `unsafe` in line ") {
                 Some(rest) => {
                     rest.split_once(" of ").and_then(|(line, file)| Some(Location { file, line: line.parse().ok()? }))

@@ -3,7 +3,7 @@
 //! A line of the list is `crate<TAB>name<TAB>file<TAB>log<TAB>exercise<TAB>names`. After the name come the absolute
 //! path of the guest's file, the path of the file that implements its log (if any), the expression that makes the
 //! exercise, and more names for it. The table has one line for each guest, so that a compiler error in it names one
-//! guest.
+//! guest. A line `crate<TAB>file` names a file with items for the root of that crate: the helpers of a guest.
 //!
 //! The term *guest* is defined in `src/main.rs`.
 
@@ -38,6 +38,10 @@ fn guests(list: &str, package: &str) -> String {
     let mut modules = String::new();
     let mut entries = String::new();
     for line in list.lines().filter_map(|line| line.strip_prefix(package)?.strip_prefix('\t')) {
+        if !line.contains('\t') {
+            let _ = writeln!(modules, "include!({line:?});");
+            continue;
+        }
         let [name, file, log, exercise, names] = line.split('\t').collect::<Vec<_>>()[..] else {
             panic!("`{line}` is not name, file, log, exercise, names");
         };
@@ -61,7 +65,7 @@ fn module(name: &str, file: &Path) -> String {
         stem.chars().all(|c| c.is_ascii_alphanumeric() || c == '_') && !stem.starts_with(|c: char| c.is_ascii_digit());
     if is_name && file.extension().is_some_and(|extension| extension == "rs") {
         format!(
-            "#[path = {folder:?}]\nmod {name}_at {{\n    pub mod {stem};\n}}\npub use {name}_at::{stem} as {name};\n"
+            "#[path = {folder:?}]\nmod {name}_at {{\n    use super::*;\n    pub mod {stem};\n}}\npub use {name}_at::{stem} as {name};\n"
         )
     } else {
         format!("#[path = {file:?}]\npub mod {name};\n")

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 
 use crate::course::source::Unit;
+use crate::course::submission;
 
 /// An error or a warning of rustc.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
@@ -81,6 +82,9 @@ impl Diagnostic {
     pub fn about<'u>(&self, root: &Path, units: &'u [Unit]) -> Option<&'u Unit> {
         let (main, others): (Vec<&Span>, Vec<&Span>) = self.spans.iter().partition(|span| span.is_primary);
         let here = |span: &Span| units.iter().find(|unit| unit.holds(&root.join(&span.file_name)));
+        let in_a_helper = |span: &Span| {
+            units.iter().find(|unit| submission::helper_files(unit).contains(&root.join(&span.file_name)))
+        };
         let places = || main.iter().flat_map(|span| span.chain());
         let by_name = || {
             let mut lines = places().map(|span| span.text.iter().map(|line| line.text.as_str()));
@@ -93,6 +97,7 @@ impl Diagnostic {
         places()
             .find_map(here)
             .or_else(|| by_name().filter(|_| !is_the_courses))
+            .or_else(|| places().find_map(in_a_helper))
             .or_else(|| others.into_iter().flat_map(Span::chain).find_map(here))
     }
 

@@ -11,7 +11,7 @@ use crate::build::compile::{self, BuildResult};
 use crate::build::fresh;
 use crate::build::programs::BuildLock;
 use crate::course::source::{Source, Unit};
-use crate::course::{Chapter, Exercise};
+use crate::course::{Chapter, Exercise, submission};
 use crate::system::files::{cannot_write, write_if_changed};
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
@@ -173,10 +173,21 @@ pub fn list(context: &Context, _build_lock: &BuildLock, list: &str, guests: &[Gu
 }
 
 fn write_list(list: &Path, guests: &[&Guest], program: Program) -> Result<BuildEnv, Failure> {
-    let lines = lines(guests, program);
+    let mut roots = String::new();
+    let mut helpers = Vec::new();
+    for (guest, package) in guests.iter().zip(packages(guests, program)) {
+        let root = submission::root_for_guests(&guest.modules());
+        if !root.is_empty() {
+            let path = list.with_extension("roots").join(&guest.name).join(submission::ROOT);
+            write_if_changed(&path, &root).map_err(|error| cannot_write(&path, &error))?;
+            roots += &format!("{package}\t{}\n", path.display());
+            helpers.extend(guest.modules().iter().flat_map(|(unit, _)| submission::helper_files(unit)));
+        }
+    }
+    let lines = roots + &lines(guests, program);
     write_if_changed(list, &lines).map_err(|error| cannot_write(list, &error))?;
     let files = guests.iter().flat_map(|guest| guest.units()).flat_map(|unit| [unit.file, unit.folder]);
-    Ok([(LIST_ENV, list.into()), (fresh::TEXT_ENV, fresh::fingerprint(files, &lines).into())])
+    Ok([(LIST_ENV, list.into()), (fresh::TEXT_ENV, fresh::fingerprint(files.chain(helpers), &lines).into())])
 }
 
 /// The features that [`WHOLE_CHAPTERS_ENV`] adds to the chapters which `wanted` names; none if it is not set.
@@ -209,12 +220,18 @@ fn default_features(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<Stri
 
 /// The list of guests. Each line begins with the crate that compiles the guest.
 fn lines(guests: &[&Guest], program: Program) -> String {
+    let each = guests.iter().zip(packages(guests, program));
+    each.map(|(guest, package)| format!("{package}\t{}", guest.line(program))).collect()
+}
+
+/// The crate that compiles each guest.
+fn packages(guests: &[&Guest], program: Program) -> Vec<&'static str> {
     let by_turns = program != Program::Tests && guests.iter().all(|guest| !guest.is_optimised);
-    let line = |(index, guest): (usize, &&Guest)| {
+    let package = |(index, guest): (usize, &&Guest)| {
         let is_odd = if by_turns { index % 2 == 1 } else { guest.is_optimised };
-        format!("{}\t{}", compile::GUESTS[usize::from(is_odd)], guest.line(program))
+        compile::GUESTS[usize::from(is_odd)]
     };
-    guests.iter().enumerate().map(line).collect()
+    guests.iter().enumerate().map(package).collect()
 }
 
 impl OwnLog {
@@ -230,6 +247,18 @@ impl Guest {
         files
             .map(|file| Unit { name: self.name.clone(), file: file.clone(), folder: file.with_extension("") })
             .collect()
+    }
+
+    /// The guest's files under their own names, each with the name of its module.
+    fn modules(&self) -> Vec<(Unit, String)> {
+        let log = self.log.iter().map(|log| (&log.file, format!("{}_log", self.name)));
+        let unit = |file: &Path| Some(Unit::in_folder(file.parent()?, file.file_stem()?.to_str()?));
+        log.chain([(&self.file, self.name.clone())]).filter_map(|(file, name)| Some((unit(file)?, name))).collect()
+    }
+
+    /// Whether it takes helpers from the root of its crate. They could collide with those of another guest.
+    pub fn has_helpers(&self) -> bool {
+        self.modules().iter().any(|(unit, _)| !submission::helper_files(unit).is_empty())
     }
 
     fn line(&self, program: Program) -> String {

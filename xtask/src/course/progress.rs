@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, Summary};
 use serde::{Deserialize, Serialize};
 
+use crate::course::source::Unit;
+use crate::course::submission;
 use crate::course::ungraded::Ungraded;
 use crate::course::{Chapter, Course, Exercise, Staged};
 use crate::system::lock::Lock;
@@ -359,9 +361,10 @@ fn collect(folder: &Path, depth: usize, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// A number that changes when a source of the exercise does.
+/// A number that changes when a source of the exercise does, or one of its helpers.
 pub fn fingerprint(folder: &Path, exercise: &str) -> String {
-    digest(folder, &files_of(folder, exercise), "")
+    let helpers = submission::helper_files(&Unit::in_folder(folder, exercise));
+    digest(folder, &[files_of(folder, exercise), helpers].concat(), "")
 }
 
 /// A number that changes with the names of `files`, as seen from `folder`, with what is in them, and with `more`:

@@ -75,7 +75,7 @@ impl Source {
                 places.iter().find(holds).unwrap_or(folder).clone()
             }
         };
-        Unit { name: id.to_owned(), file: src.join(format!("{id}.rs")), folder: src.join(id) }
+        Unit::in_folder(&src, id)
     }
 
     /// rustc's messages, with paths relative to the folder.
@@ -124,4 +124,11 @@ pub struct Unit {
     pub file: PathBuf,
     /// The folder its submodules are in.
     pub folder: PathBuf,
+}
+
+impl Unit {
+    /// The unit of this name in a folder of sources.
+    pub fn in_folder(folder: &Path, name: &str) -> Unit {
+        Unit { name: name.to_owned(), file: folder.join(format!("{name}.rs")), folder: folder.join(name) }
+    }
 }

@@ -3,6 +3,7 @@
 //! `grade` uses no cargo. It takes the exercise's file, the `modules` that this asks for, and the student's `own_items` of
 //! `lib.rs` if it needs any, and writes a [`crate_root`] for them. `refusal` says why code that cargo compiles would not
 //! compile there, and `crates` compares the manifests for it. All of them read `words`, without what `cfg` turns off.
+//! `helpers` tells other commands which of these files lie outside the exercise's own.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,11 +12,13 @@ use crate::course::source::Unit;
 
 mod cfg;
 mod crates;
+mod helpers;
 mod modules;
 mod own_items;
 pub mod refusal;
 mod words;
 
+pub use helpers::{helper_files, root_for_guests};
 use modules::Place;
 pub use modules::{ModuleFile, is_allowed_path, is_skipped};
 use own_items::Needs;

@@ -1,6 +1,8 @@
-//! Hash tables, statics and a hand-written `Hash` get the verdict that they would deserve on real machines.
+//! Hash tables, statics, helpers and a hand-written `Hash` get the verdict that they would deserve on real machines.
 
 use report::{CheckStatus, ExerciseResult, ExerciseStatus, Summary};
+use xtask::Course;
+use xtask::course::progress::Sources;
 
 use crate::checkout::Checkout;
 
@@ -99,4 +101,26 @@ fn a_search_sees_past_a_hand_written_hash_and_does_not_claim_every_run() {
         |text: &str| Vec::from_iter(text.split(" states").next().unwrap().rsplit('(').next().map(String::from));
     assert!(derived.contains("every run") && !by_hand.contains("every run"), "{derived}\n{by_hand}");
     assert_eq!(states(&by_hand), states(&derived));
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn helpers_in_lib_rs_and_beside_the_exercise_are_part_of_it_for_every_command() {
+    const SRC: &str = "exercises/ch03-messages/src";
+    let checkout = Checkout::fresh();
+    write_solution(&checkout, UNIQUE_IDS, &[("(counter << NODE_BITS) | me", "crate::pack(counter, NODE_BITS, me)")]);
+    let helpers = "mod bits;\nfn pack(high: u64, bits: u32, low: u64) -> u64 { bits::shift(high, bits) | low }\n";
+    checkout.write(&format!("{SRC}/lib.rs"), checkout.read(&format!("{SRC}/lib.rs")) + helpers);
+    let shift = |body: &str| {
+        checkout.write(&format!("{SRC}/bits.rs"), format!("pub fn shift(high: u64, bits: u32) -> u64 {{ {body} }}"));
+    };
+    let statuses =
+        || [&["unique_ids"][..], &["unique_ids", "--root", "exercises"]].map(|args| check(&checkout, args).status);
+    shift("high << bits");
+    assert_eq!(statuses(), [ExerciseStatus::Passed; 2]);
+    let passed = Sources::one(&checkout.root, &Course::load(&checkout.root).unwrap(), "unique_ids");
+
+    shift("high << nothing");
+    assert_ne!(Sources::one(&checkout.root, &Course::load(&checkout.root).unwrap(), "unique_ids"), passed);
+    assert_eq!(statuses(), [ExerciseStatus::DoesNotCompile; 2]);
 }

@@ -1,9 +1,12 @@
-//! The fingerprints that versions before 0.5.0 have stored. They also cover an editor's files in an exercise's folder.
+//! The fingerprints that earlier versions have stored. Before 0.10.0 they did not cover an exercise's helpers, and before
+//! 0.5.0 they covered an editor's files in its folder.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::{Progress, all_files_of, digest, fingerprint, is_an_editors};
+use crate::course::source::Unit;
+use crate::course::submission::helper_files;
 
 /// Some of an editor's files may have come after the check. Up to this many, every choice of them is tried.
 const MAX_CHOSEN_FILES: usize = 4;
@@ -11,9 +14,9 @@ const MAX_CHOSEN_FILES: usize = 4;
 /// Replaces each such fingerprint of a source that has not changed. Returns whether there was one.
 pub(super) fn convert_fingerprints(root: &Path, progress: &mut Progress) -> bool {
     let mut is_converted = false;
-    let with_modules = folders_in(&root.join("exercises")).flat_map(|chapter| folders_in(&chapter.join("src")));
-    for modules in with_modules {
-        let Some((folder, id)) = modules.parent().zip(modules.file_name().and_then(|id| id.to_str())) else { continue };
+    let sources = entries_of(&root.join("exercises")).flat_map(|chapter| entries_of(&chapter.join("src")));
+    for file in sources.filter(|path| path.extension().is_some_and(|extension| extension == "rs")) {
+        let Some((folder, id)) = file.parent().zip(file.file_stem().and_then(|id| id.to_str())) else { continue };
         for old in old_fingerprints(folder, id) {
             // The fingerprint of an exercise with layers is made of theirs.
             for stored in stored_fingerprints(progress).filter(|stored| stored.contains(&old)) {
@@ -25,8 +28,8 @@ pub(super) fn convert_fingerprints(root: &Path, progress: &mut Progress) -> bool
     is_converted
 }
 
-fn folders_in(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).filter(|path| path.is_dir())
+fn entries_of(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
 fn stored_fingerprints(progress: &mut Progress) -> impl Iterator<Item = &mut String> {
@@ -36,7 +39,7 @@ fn stored_fingerprints(progress: &mut Progress) -> impl Iterator<Item = &mut Str
     })
 }
 
-/// What may have been stored for the exercise as it is now. None if its folder has no file of an editor.
+/// What may have been stored for the exercise as it is now, other than today's fingerprint.
 fn old_fingerprints(folder: &Path, exercise: &str) -> Vec<String> {
     let all = all_files_of(folder, exercise);
     let theirs: Vec<&PathBuf> = all.iter().filter(|file| is_an_editors(folder, file)).collect();
@@ -48,7 +51,8 @@ fn old_fingerprints(folder: &Path, exercise: &str) -> Vec<String> {
             |file: &&PathBuf| theirs.iter().position(|it| it == file).is_none_or(|at| choice & (1 << at) != 0);
         digest(folder, &all.iter().filter(is_chosen).cloned().collect::<Vec<_>>(), "")
     };
-    (1..1 << theirs.len()).map(with).collect()
+    let has_helpers = !helper_files(&Unit::in_folder(folder, exercise)).is_empty();
+    (u32::from(!has_helpers)..1 << theirs.len()).map(with).collect()
 }
 
 #[cfg(test)]
@@ -58,6 +62,23 @@ mod tests {
     use super::*;
     use crate::course::progress::tests::{BOTH, course, summary};
     use crate::course::progress::{Score, Sources, record};
+
+    #[test]
+    fn a_pass_that_was_stored_without_a_helper_counts_until_the_helper_changes() {
+        let scratch = Scratch::new("progress-helper");
+        let folder = scratch.0.join("exercises/ch01-one/src");
+        scratch.write("exercises/ch01-one/src/first.rs", "use crate::util;");
+        scratch.write("exercises/ch01-one/src/util.rs", "// One.");
+        let passes = || {
+            let progress = Progress::load(&scratch.0).0;
+            Score::of(&course(), &progress, &Sources::now(&scratch.0, &course())).exercise_passes("first")
+        };
+        let stored = Sources([("first".to_owned(), digest(&folder, &[folder.join("first.rs")], ""))].into());
+        record(&scratch.0, &course(), &stored, &summary("first", &BOTH));
+        assert!(passes());
+        scratch.write("exercises/ch01-one/src/util.rs", "// Two.");
+        assert!(!passes());
+    }
 
     #[test]
     fn a_pass_that_was_stored_with_an_editors_files_counts_until_a_source_changes() {

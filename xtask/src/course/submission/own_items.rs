@@ -119,6 +119,15 @@ pub(super) fn names(root: &str, exercise: &str) -> BTreeSet<String> {
     present.flat_map(|item| item.defines).filter_map(name).collect()
 }
 
+/// The bytes of each item of a root, and its name if it declares the file of a module.
+pub(super) fn spans(root: &str, exercise: &str) -> Vec<(Range<usize>, Option<String>)> {
+    let span = |item: Item| match (item.kind, &item.defines[..]) {
+        (Kind::File | Kind::Exercise, [Name::Module(name), ..]) => (item.span, Some(name.clone())),
+        _ => (item.span, None),
+    };
+    items(root, exercise).into_iter().map(span).collect()
+}
+
 fn is_any_needed(items: &[Item], exercise: &str, needs: &Needs) -> bool {
     let wanted = needs.names();
     let is_file = |name: &String| name == exercise || needs.files.contains(name);

@@ -8,8 +8,8 @@ use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
-use crate::course::progress;
 use crate::course::source::Unit;
+use crate::course::{progress, submission};
 
 /// How often the current exercise is polled, in milliseconds.
 pub const POLL_MS: u64 = 20;
@@ -20,29 +20,41 @@ const POLL_ALL_MS: u64 = 500;
 /// The files of all exercises, as they were seen last.
 #[derive(Debug)]
 pub struct Saves {
-    /// For each exercise: where its code is, and the [`stamp`] of that.
-    exercises: Vec<(Vec<Unit>, u64)>,
+    exercises: Vec<Watched>,
     polled_all_ms: u64,
+}
+
+/// Where the code of an exercise is.
+#[derive(Debug)]
+struct Watched {
+    units: Vec<Unit>,
+    /// Finding them takes too long for every poll, so it is done after each change.
+    helpers: Vec<PathBuf>,
+    stamp: u64,
+}
+
+impl Watched {
+    fn now(units: Vec<Unit>) -> Self {
+        // Stamped before the helpers are looked for, so that a save in between is not missed.
+        let own = stamp(own_files(&units));
+        let helpers = Vec::from_iter(units.iter().flat_map(submission::helper_files));
+        Watched { stamp: own ^ stamp(helpers.iter().cloned()), units, helpers }
+    }
+
+    fn has_changed(&self) -> bool {
+        self.stamp != stamp(own_files(&self.units)) ^ stamp(self.helpers.iter().cloned())
+    }
 }
 
 impl Saves {
     /// Watches these exercises from now on. Each comes with the source folder of its chapter.
     pub fn of(exercises: impl Iterator<Item = (PathBuf, String)>) -> Self {
-        let unit = |(folder, name): (PathBuf, String)| Unit {
-            file: folder.join(format!("{name}.rs")),
-            folder: folder.join(&name),
-            name,
-        };
-        Saves::of_units(exercises.map(|exercise| vec![unit(exercise)]))
+        Saves::of_units(exercises.map(|(folder, name)| vec![Unit::in_folder(&folder, &name)]))
     }
 
     /// Watches exercises from now on. Each comes with its own unit, or with those of its layers.
     pub fn of_units(exercises: impl Iterator<Item = Vec<Unit>>) -> Self {
-        let stamped = |units: Vec<Unit>| {
-            let stamp = stamp(&units);
-            (units, stamp)
-        };
-        Saves { exercises: exercises.map(stamped).collect(), polled_all_ms: 0 }
+        Saves { exercises: exercises.map(Watched::now).collect(), polled_all_ms: 0 }
     }
 
     /// The indices of the exercises that were saved since they were last polled. The one `at_hand` is always polled.
@@ -53,7 +65,7 @@ impl Saves {
             self.polled_all_ms = now_ms;
             let others = (0..self.exercises.len()).filter(|index| *index != at_hand);
             // The save of a layer counts for that layer, unless the exercise that runs it is at hand.
-            let is_saved = |index: &usize| self.has_changed(*index) && self.exercises[*index].0.len() == 1;
+            let is_saved = |index: &usize| self.has_changed(*index) && self.exercises[*index].units.len() == 1;
             saved.extend(others.filter(is_saved));
             // A layer may have been saved after the exercise at hand was read, and before the layer itself was.
             if !saved.is_empty() && !saved.contains(&at_hand) && self.has_changed(at_hand) {
@@ -64,17 +76,23 @@ impl Saves {
     }
 
     fn has_changed(&mut self, index: usize) -> bool {
-        let (units, known) = &mut self.exercises[index];
-        let now = stamp(units);
-        std::mem::replace(known, now) != now
+        let watched = &mut self.exercises[index];
+        let has_changed = watched.has_changed();
+        if has_changed {
+            *watched = Watched::now(std::mem::take(&mut watched.units));
+        }
+        has_changed
     }
 }
 
-/// A number that changes with every save of an exercise. Dates alone would not do: some drives round them to two
+fn own_files(units: &[Unit]) -> impl Iterator<Item = PathBuf> {
+    units.iter().flat_map(|unit| progress::files_of(&unit.file.with_file_name(""), &unit.name))
+}
+
+/// A number that changes with every save of one of these files. Dates alone would not do: some drives round them to two
 /// seconds.
-fn stamp(units: &[Unit]) -> u64 {
+fn stamp(files: impl Iterator<Item = PathBuf>) -> u64 {
     let mut hasher = DefaultHasher::new();
-    let files = units.iter().flat_map(|unit| progress::files_of(&unit.file.with_file_name(""), &unit.name));
     for file in files {
         (&file, fs::read(&file).ok(), fs::metadata(&file).and_then(|data| data.modified()).ok()).hash(&mut hasher);
     }
@@ -91,6 +109,18 @@ mod tests {
         scratch.write("first.rs", "one");
         scratch.write("second.rs", "one");
         Saves::of(["first", "second"].into_iter().map(|id| (scratch.0.clone(), id.to_owned())))
+    }
+
+    #[test]
+    fn the_save_of_a_helper_counts_once_the_exercise_uses_it() {
+        let scratch = Scratch::new("saves-helpers");
+        let mut saves = saves(&scratch);
+        scratch.write("util.rs", "one");
+        assert_eq!(saves.poll(0, 0), [0; 0]);
+        for (path, text) in [("first.rs", "use crate::util;"), ("util.rs", "two")] {
+            scratch.write(path, text);
+            assert_eq!([saves.poll(0, 0), saves.poll(0, 0)], [vec![0], vec![]]);
+        }
     }
 
     #[test]

@@ -66,7 +66,9 @@ pub(super) fn compile(
             distribute(source, entries, &mut programs.keep(&build_lock, build_result)?);
         }
     }
-    if !guests.is_empty() {
+    let (alone, together): (Vec<Guest>, _) = guests.into_iter().partition(Guest::has_helpers);
+    let builds = [together].into_iter().chain(alone.into_iter().map(|guest| vec![guest]));
+    for guests in builds.filter(|guests| !guests.is_empty()) {
         let build_lock = BuildLock::take(context, meter);
         meter.begin_step("compiling the exercises");
         let names: Vec<String> = guests.iter().map(|guest| guest.name.clone()).collect();

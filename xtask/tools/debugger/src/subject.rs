@@ -1,5 +1,6 @@
 //! Whose code is debugged, how it is compiled, and which of its failures is meant.
 
+use std::collections::BTreeSet;
 use std::env;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -12,7 +13,7 @@ use xtask::build::programs::{BuildLock, Programs};
 use xtask::course::progress::{Progress, Sources};
 use xtask::course::project::Project;
 use xtask::course::route::Route;
-use xtask::course::source::Source;
+use xtask::course::source::{Source, Unit};
 use xtask::course::syllabus::Followed;
 use xtask::course::{paths, scan, stories, submission, target};
 use xtask::supervise::grade::{self, Request};
@@ -77,7 +78,16 @@ impl Subject {
         match &self.code {
             Code::Exercise(source) => {
                 let units = source.units(&context.root, &context.course, &self.id);
-                units.into_iter().flat_map(|unit| [unit.file, unit.folder]).collect()
+                let beside = |unit: &Unit| {
+                    let is_beside = |path: &&Path| path.parent() == unit.file.parent();
+                    let helpers = submission::helper_files(unit);
+                    Vec::from_iter(helpers.iter().filter_map(|file| Some(file.ancestors().find(is_beside)?.to_owned())))
+                };
+                let mut paths = Vec::from_iter(units.iter().flat_map(|unit| [unit.file.clone(), unit.folder.clone()]));
+                let helpers: BTreeSet<PathBuf> =
+                    units.iter().flat_map(beside).filter(|it| !paths.contains(it)).collect();
+                paths.extend(helpers);
+                paths
             }
             Code::Project(project) => vec![project.folder.join("src")],
         }

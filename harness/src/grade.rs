@@ -43,10 +43,6 @@ use crate::short_run::ShortRun;
 use crate::tell::{self, CheckReport, Interim, Medium};
 use crate::{audit, built, figure, isolation, memory, play, simulation};
 
-/// The stack size of the thread that runs the checks. It is fixed so that an endless recursion ends at the same depth
-/// everywhere.
-pub const STACK_BYTES: usize = 8 * 1024 * 1024;
-
 /// How often a check that takes long says that it is alive.
 const ALIVE_EVERY: Duration = Duration::from_millis(50);
 
@@ -151,7 +147,7 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
         }
         reporter.send(&Frame::Done);
     };
-    let thread = std::thread::Builder::new().name("checks".to_owned()).stack_size(STACK_BYTES).spawn(grade);
+    let thread = std::thread::Builder::new().name("checks".to_owned()).stack_size(memory::STACK_BYTES).spawn(grade);
     match thread.expect("a process can start one thread").join() {
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,

@@ -9,6 +9,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use allocator::{LIMITED, PEAK};
 
+/// The stack size of the thread that runs the checks. It is fixed so that an endless recursion ends at the same depth
+/// everywhere.
+pub const STACK_BYTES: usize = 8 * 1024 * 1024;
+
 /// Ends the process with an allocation error once it holds more than this. The first limit is permanent, because the
 /// limited code could call this function too.
 pub fn limit_mib(mib: u64) {

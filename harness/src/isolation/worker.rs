@@ -4,8 +4,7 @@ use std::io::{self, Read, Write};
 use std::time::Duration;
 
 use super::{MARK, MEMORY_ENV};
-use crate::grade::STACK_BYTES;
-use crate::memory;
+use crate::memory::{self, STACK_BYTES};
 use crate::serve::{self, Service};
 
 /// How often a worker looks whether its judge is still there.

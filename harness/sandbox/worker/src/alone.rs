@@ -9,7 +9,7 @@ use std::process::ExitCode;
 
 use fork::Fork;
 use harness::exercise::Exercise;
-use harness::grade::STACK_BYTES;
+use harness::memory::STACK_BYTES;
 use report::play::Request;
 use rustix::process::Pid;
 

@@ -5,7 +5,7 @@ use std::os::fd::OwnedFd;
 use std::process::ExitCode;
 
 use fork::Fork;
-use harness::grade::STACK_BYTES;
+use harness::memory::STACK_BYTES;
 use harness::serve::{self, Service};
 use rustix::io::retry_on_intr;
 use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_current_process_group, waitpid};

@@ -216,7 +216,7 @@ fn dispatch(end: &mut dyn End, call: Call) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
-    use harness::grade::STACK_BYTES;
+    use harness::memory::STACK_BYTES;
 
     use super::*;
 

@@ -104,7 +104,7 @@ fn difference(text: &str) -> Vec<&str> {
 fn nondeterminism_is_told_with_the_first_difference_of_two_runs() {
     let leaks = [(Leak::Message, "sends"), (Leak::State, "holds stamp: "), (Leak::Timer, "boot, n1 sets the timer ()")];
     for (leak, words) in leaks {
-        let text = assert_fails(nodes(leak), &["The nodes are deterministic\nundecided: ", "BTreeMap"]);
+        let text = assert_fails(nodes(leak), &["The nodes are deterministic\nundecided: ", "seeded_std"]);
         let lines = difference(&text);
         assert!(lines.len() == 2 && lines.iter().all(|line| line.contains(words)), "{text}");
         assert_speaks_of_no_course(&text);

@@ -148,7 +148,7 @@ mod tests {
     #[test]
     fn the_save_of_a_layer_counts_for_the_exercise_that_runs_it_only_if_that_is_at_hand() {
         let scratch = Scratch::new("saves-layers");
-        let [first, second] = [0, 1].map(|index| saves(&scratch).exercises[index].0.clone());
+        let [first, second] = [0, 1].map(|index| saves(&scratch).exercises[index].units.clone());
         let mut saves = Saves::of_units([first.clone(), second.clone(), [first, second].concat()].into_iter());
         scratch.write("first.rs", "two");
         assert_eq!(saves.poll(2, 0), [2, 0]);

@@ -83,7 +83,7 @@ mod tests {
         scratch.write("first.rs", "mod part;\nuse crate::util;");
         scratch.write("second.rs", "use crate::pack;");
         scratch.write("third.rs", "#[cfg(test)] mod tests { use super::*; }");
-        ["util.rs", "first/part.rs"].into_iter().for_each(|path| drop(scratch.write(path, "")));
+        ["util.rs", "first/part.rs"].into_iter().for_each(|path| scratch.write(path, ""));
         assert_eq!(helper_files(&unit(&scratch, "first")), [scratch.0.join("util.rs")]);
         assert!(helper_files(&unit(&scratch, "second")).contains(&scratch.0.join("lib.rs")));
         assert_eq!(root_for_guests(&[(unit(&scratch, "third"), "third".to_owned())]), "");

@@ -299,15 +299,18 @@ fn another_folder_is_graded_without_its_manifests() {
 
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
-fn calls_that_leave_the_simulated_world_are_noted_with_their_line() {
+fn a_call_that_leaves_the_simulated_world_is_noted_with_its_line_only_beside_a_failure() {
     let checkout = Checkout::fresh();
     let source = checkout.read(SOLUTION) + "\npub fn now() -> std::time::Instant {\n    std::time::Instant::now()\n}\n";
     let line = source.lines().position(|line| line.contains("-> std::time::Instant")).expect("it was just added") + 1;
-    checkout.write(FLAKY_RPC, source);
+    checkout.write(FLAKY_RPC, &source);
+    let result = checkout.grade();
+    assert_eq!((result.status, &result.notes[..]), (Passed, &[][..]));
+
+    checkout.write(FLAKY_RPC, source.replace("if reply.answers == attempt.key", "if true"));
     let result = checkout.grade();
     let expected = format!("line {}: `std::time::Instant::now`", line + 1);
     assert!(result.notes[0].starts_with(&expected), "{:?}", result.notes);
-    assert_eq!(result.status, Passed, "a note changes no verdict");
 }
 
 #[test]

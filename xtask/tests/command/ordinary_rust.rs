@@ -42,7 +42,13 @@ fn check(checkout: &Checkout, args: &[&str]) -> ExerciseResult {
 fn hash_tables_pass_in_async_code_and_in_nodes_without_a_note() {
     let checkout = Checkout::fresh();
     write_solution(&checkout, MOVING_TARGETS, &[("BTreeMap", "HashMap")]);
-    write_solution(&checkout, TWO_PHASE_COMMIT, &[("BTreeMap", "HashMap"), ("BTreeSet", "HashSet")]);
+    let hashed = [
+        ("BTreeMap", "HashMap"),
+        ("BTreeSet", "HashSet"),
+        ("fn balances(&self) -> HashMap", "fn balances(&self) -> std::collections::BTreeMap"),
+        ("self.state.balances.clone()", "self.state.balances.clone().into_iter().collect()"),
+    ];
+    write_solution(&checkout, TWO_PHASE_COMMIT, &hashed);
     for id in ["moving_targets", "two_phase_commit"] {
         let result = check(&checkout, &[id]);
         assert_eq!((result.status, &result.notes[..]), (ExerciseStatus::Passed, &[][..]), "{result:?}");
@@ -76,9 +82,11 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
 
     // In one process, this counter would survive a crash.
     write_solution(&checkout, UNIQUE_IDS, &COUNTED_IN_A_STATIC);
-    let forgetful = check(&checkout, &["unique_ids/a_crash_breaks_no_promise"]).checks.remove(0);
+    let mut result = check(&checkout, &["unique_ids/a_crash_breaks_no_promise"]);
+    assert!(result.notes[0].contains("a process of its own"), "{:?}", result.notes);
+    let forgetful = result.checks.remove(0);
     assert_eq!(forgetful.status, CheckStatus::Violated);
-    checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("a process of its own");
+    checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("handed out id");
 }
 
 #[test]

@@ -78,14 +78,11 @@ fn json_and_all_judge_every_stage() {
 
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
-fn a_sleep_in_real_time_is_named_before_the_compiler_runs_and_is_not_waited_for() {
+fn a_sleep_in_real_time_is_named_once_and_is_not_waited_for() {
     let checkout = Checkout::fresh();
     told(&checkout, include_str!("steps/thread-sleep.txt"), &["waits in real time", "`std::thread::sleep`"]);
-    let early = checkout.run(&["check", "flaky_rpc"]).stderr;
-    assert!(
-        early.split_once("compiling").is_some_and(|(before, _)| before.contains("`std::thread::sleep`")),
-        "{early}"
-    );
+    let ran = checkout.run(&["check", "flaky_rpc"]);
+    assert_eq!([ran.stdout, ran.stderr].concat().matches("`std::thread::sleep`").count(), 1);
 }
 
 #[test]

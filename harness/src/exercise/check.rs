@@ -186,7 +186,8 @@ impl<W: World> Check<W> {
     ///
     /// The rule counts the evidence `close_call` if the code needs more than half of its time. The runs after the first
     /// 16 are made only if one of those was such a close call, so fast code does not pay for them. They run last, like
-    /// those of an [`extreme`](Check::extreme) scenario, and a deep check has no more of them.
+    /// those of an [`extreme`](Check::extreme) scenario, and a deep check has no more of them. They are the same for every
+    /// seed, so that code which is late only once in a thousand runs has one verdict.
     pub fn repeated_if(
         self,
         close_call: &'static str,

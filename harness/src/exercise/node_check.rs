@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use explore::Quantity;
+use sim::wait::Wait;
 
 use super::check::Check;
 use super::triggered_runs::TriggeredRunsBuilder;
@@ -14,7 +15,7 @@ use crate::processes::extremes::{Allowed, Counts, TRIES};
 use crate::processes::ordinary::{self, Crashes, Requests};
 use crate::processes::triggered::{self, ScheduleGenerator, Schedules, TriggeredScenario};
 use crate::processes::{self, Clients, History, Schedule, Workload, variety};
-use crate::promise::scenario::Draw;
+use crate::promise::scenario::{Draw, Scenario};
 use crate::promise::trigger_world::EntryOrTrigger;
 use crate::promise::world::Rule;
 
@@ -42,6 +43,38 @@ impl<X: Workload> Check<Clients<X>> {
     pub fn triggered_early(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
         let scenarios = move |generator| triggered::scenarios(generator, runs, triggered::EARLY_NAMES);
         self.with_triggered(allowed, schedules, scenarios)
+    }
+
+    /// Adds runs in which an outage ends at the worst moment: just after a node has set a timer, or has fallen silent.
+    /// Twelve runs have each kind of outage, both short and long. They are judged like those of
+    /// [`triggered`](Check::triggered).
+    ///
+    /// # Panics
+    ///
+    /// When the exercise is made, if no message may be lost.
+    pub fn outages_until_timers(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
+        self.with_triggered(allowed, schedules, move |generator| vec![triggered::outages(generator, runs)])
+    }
+
+    /// Adds runs in which the messages of one request are lost, and further requests keep coming for longer than
+    /// `deadline_ms`, each just before a timer would fire. Six runs have all cases. The rule has to count the deadline of
+    /// the first request from the end of the loss, however many follow it.
+    pub fn requests_before_timers(self, requests: Requests<X>, runs: u64) -> Self {
+        self.timed("requests_before_timers", runs, move |draw, waits_in| {
+            triggered::requests_before_a_timer(&requests, draw, waits_in)
+        })
+    }
+
+    /// Adds an [extreme](Check::extreme) scenario whose times depend on the code under test. Its generator gets a
+    /// function that makes a trial run of a schedule, and returns the [waits](sim::wait) of the nodes in it. That list
+    /// may be empty. The schedule must be within the contract whatever the list says.
+    pub fn timed(
+        self,
+        name: &'static str,
+        runs: u64,
+        draw: impl Fn(&mut Draw, &dyn Fn(&Schedule<X>) -> Vec<Wait>) -> Schedule<X> + Send + Sync + 'static,
+    ) -> Self {
+        self.with_extremes(|promise| vec![Scenario::timed(promise, name, runs, draw)])
     }
 
     /// Adds runs in which a node restarts, and its wall clock jumps back to what it showed at the boot before. A machine

@@ -35,6 +35,7 @@
 //! | [`scripted`](Check::scripted) | A scenario that is written out, or varies little. |
 //! | [`extreme`](Check::extreme) | A scenario at the limits of the contract. It gives no evidence. |
 //! | [`repeated_if`](Check::repeated_if) | Many runs of a short schedule, if the code comes close to a deadline. |
+//! | [`timed`](Check::timed) | With nodes: a scenario that makes a trial run, and takes its times from the nodes' timers. |
 //! | [`search`](Check::search) | The runs of a small cluster, up to the bounds in `docs/search.md`. |
 //!
 //! # Shared scenarios
@@ -46,6 +47,8 @@
 //! |---|---|
 //! | [`extremes`](Check::extremes) | The usual requests meet faults at the limits of the contract. |
 //! | [`triggered`](Check::triggered) | Faults begin when a certain kind of message is sent. |
+//! | [`outages_until_timers`](Check::outages_until_timers) | An outage ends just after a node has set a timer. |
+//! | [`requests_before_timers`](Check::requests_before_timers) | After a loss, requests come just before a timer would fire. |
 //! | [`restarts`](Check::restarts) | Nodes restart one after another, or just after a late duplicate. |
 //! | [`late_duplicates`](Check::late_duplicates) | Messages arrive again much later, and their receivers crash. |
 //! | [`late_duplicates_in`](Check::late_duplicates_in) | The same, in a schedule that the exercise draws. |

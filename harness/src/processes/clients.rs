@@ -14,7 +14,7 @@ use super::aimed::{Act, Aimed, Who, source_of};
 use super::cluster::{Cluster, Nodes};
 use super::fact::{Fact, TimedFact};
 use super::schedule::{Entry, Run};
-use super::workload::{History, Scenarios, Schedule, Sends, Step, Workload};
+use super::workload::{History, Rest, Scenarios, Schedule, Sends, Step, Workload};
 
 /// How long after a new fact an entry is retried that had to wait, for example for a leader. Any short time would do,
 /// but the timing of released runs depends on it.
@@ -23,6 +23,9 @@ const WAIT_MS: u64 = 5;
 /// A budget that grows during a run is worked out again after this many messages. The simulator's own limits leave room
 /// for those in between.
 const BUDGET_EVERY: u64 = 1_000;
+
+/// The shortest [`Rest`].
+const MIN_REST_MS: u64 = 1_000;
 
 /// Nodes of an exercise and its clients.
 pub struct Clients<X: Protocol> {
@@ -137,6 +140,7 @@ pub(crate) struct Recorder<X: Workload> {
     view_facts: Vec<Option<usize>>,
     /// For each request that the world was given, the index of its fact. Meaningless once the request was refused.
     request_facts: Vec<usize>,
+    last_request_ms: Option<u64>,
     /// The indices of the entries that have made their first request, if the run is told.
     begun: BTreeSet<u64>,
     /// The indices of the steps that wait.
@@ -153,7 +157,7 @@ impl<X: Workload> Recorder<X> {
     /// Injects a schedule into a world, except for the entries at these indices, which a player will
     /// [ask for](Recorder::request).
     pub fn begin(schedule: &Schedule<X>, player_requests: Range<usize>, world: &mut World<X>) -> Self {
-        if X::WEIGHS_MESSAGES {
+        if X::weighs_messages(&schedule.setup) {
             world.measure_message_sizes();
         }
         if X::has_ordered_links(&schedule.setup) {
@@ -185,6 +189,7 @@ impl<X: Workload> Recorder<X> {
             history,
             view_facts,
             request_facts: Vec::new(),
+            last_request_ms: None,
             begun: BTreeSet::new(),
             waiting: Vec::new(),
             delivered: 0,
@@ -289,6 +294,12 @@ impl<X: Workload> Recorder<X> {
 
     /// Hands a request to a node now.
     pub fn input(&mut self, node: NodeId, request: X::Input, event: EventId, world: &mut World<X>) {
+        let last_ms = self.last_request_ms.replace(world.now_ms());
+        let for_ms = last_ms.map_or(0, |last_ms| world.now_ms() - last_ms);
+        if for_ms >= MIN_REST_MS {
+            let disk_bytes = world.nodes().map(|node| world.disk(node).size_bytes()).collect();
+            self.history.rests.push(Rest { requests: self.request_facts.len(), for_ms, disk_bytes });
+        }
         self.request_facts.push(self.history.facts.len());
         self.record_fact(node, event, Fact::Asked(request.clone()), world);
         let client = X::client(&request);
@@ -404,8 +415,7 @@ impl<X: Workload> Recorder<X> {
         let nodes = self.view_facts.len();
         let row = &mut self.sent[from.index() * nodes..][..nodes];
         for (to, before) in world.nodes().zip(row) {
-            let bytes = if X::WEIGHS_MESSAGES { world.sent_bytes(from, to) } else { 0 };
-            let sent = Traffic { messages: world.sent(from, to), bytes };
+            let sent = Traffic { messages: world.sent(from, to), bytes: world.sent_bytes(from, to) };
             if sent.messages > before.messages && to != from {
                 let count = u64::from(sent.messages - before.messages);
                 let bytes = sent.bytes - before.bytes;

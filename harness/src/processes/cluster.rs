@@ -12,6 +12,7 @@ use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
 use sim::trigger::Trigger;
+use sim::wait::Wait;
 use sim::{Counts, Lane, Local, Process, Protocol, Remote, Seed, Stop, Trace, World};
 
 use super::evidence;
@@ -148,6 +149,14 @@ impl<C: Cluster> world::World for C {
 
     fn play_quietly(&self, seed: Seed, schedule: &Plan<C::Setup, C::Entry>) -> Played<C::Seen> {
         play(self, seed, schedule, Vec::new(), Detail::Verdict)
+    }
+
+    fn waits(&self, seed: Seed, schedule: &Plan<C::Setup, C::Entry>) -> Vec<Wait> {
+        let mut world = World::new(sim::Setup { quiet: true, ..self.setup(schedule, seed) }, self.host(schedule));
+        world.record_waits();
+        // Nothing is judged here, not even a panic. The real run shows it.
+        play_in(self, schedule, &mut world);
+        world.take_waits()
     }
 
     fn crash(&self, promise: &str, schedule: &Plan<C::Setup, C::Entry>, point: CrashPoint) -> Option<C::Entry> {

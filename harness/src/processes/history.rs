@@ -29,6 +29,7 @@ impl<X: Workload> History<X> {
             written: Vec::new(),
             names: Vec::new(),
             fullest: None,
+            rests: Vec::new(),
             faults: Vec::new(),
             now_ms: 0,
             facts: Vec::new(),

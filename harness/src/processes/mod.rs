@@ -103,4 +103,4 @@ pub use schedule::{Entry, Run};
 pub use script::{Limited, Limits, Script, WALL_START_MS};
 pub(crate) use scripted::Scripted;
 pub(crate) use steered::Steerable;
-pub use workload::{History, Scenarios, Schedule, Sends, Step, Workload};
+pub use workload::{History, Rest, Scenarios, Schedule, Sends, Step, Workload};

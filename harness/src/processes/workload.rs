@@ -144,8 +144,10 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     /// Whether [`History::fullest`] is wanted. It costs a look at every disk at each output of a node.
     const WEIGHS_DISKS: bool = false;
 
-    /// Whether [`Sends::bytes`] is wanted. It costs the encoding of every message.
-    const WEIGHS_MESSAGES: bool = false;
+    /// Whether [`Sends::bytes`] is wanted in this run. It costs the encoding of every message.
+    fn weighs_messages(_run: &Run<Self::Extra>) -> bool {
+        false
+    }
 
     // The limits and the end of a run.
 
@@ -294,8 +296,20 @@ pub struct Sends {
     pub to: NodeId,
     /// How many messages were sent.
     pub count: u64,
-    /// The total size of the messages. Zero unless the workload [asks for it](Workload::WEIGHS_MESSAGES).
+    /// The total size of the messages. It is only valid if the workload [asks for it](Workload::weighs_messages).
     pub bytes: u64,
+}
+
+/// The disks at the end of a long time without requests. A rule can compare those of several rests, to see whether
+/// what the nodes keep grows.
+#[derive(Clone, Debug)]
+pub struct Rest {
+    /// How many requests came before it.
+    pub requests: usize,
+    /// Its length, in milliseconds.
+    pub for_ms: u64,
+    /// For each node, how many synced bytes were on its disk.
+    pub disk_bytes: Vec<usize>,
 }
 
 /// A recorded run.
@@ -320,6 +334,8 @@ pub struct History<X: Workload> {
     /// The most bytes that any disk held at an output of a node, with the event and the disk's node. `None` unless the
     /// workload [asks for it](Workload::WEIGHS_DISKS).
     pub fullest: Option<(usize, EventId, NodeId)>,
+    /// Each time of at least a second between two requests.
+    pub rests: Vec<Rest>,
     /// Each time that a node sent messages to another, and how many.
     pub sends: Vec<Sends>,
     /// The messages of liars: sender, receiver, and message. They do not count as messages that nodes sent.

@@ -3,7 +3,6 @@
 //! the contract.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::sync::Arc;
 
 use explore::{
@@ -17,7 +16,7 @@ use sim::{Random, Seed, Trace};
 use super::numbering::{Generated, Numbering, Row};
 use super::released::Released;
 use super::runs::{PromiseRuns, ScenarioProbe};
-use super::scenario::{Draw, Scenario};
+use super::scenario::{Draw, Scenario, WaitsIn};
 use super::world::{DynRule, World};
 use crate::{panics, plain_values};
 
@@ -126,6 +125,16 @@ impl<W: World> PromiseTest<W> {
         self.draws[position](&mut Draw { index, random: Random::seed_from_u64(random.random()) })
     }
 
+    fn draw_with(&self, seed: Seed, index: u64, waits_in: WaitsIn<'_, W::Setup, W::Entry>) -> Plan<W::Setup, W::Entry> {
+        let random = Random::seed_from_u64(seed.part("schedule", 0).seed());
+        if let Some((extreme, index)) = self.extreme_at(index) {
+            return (extreme.draw)(&mut Draw { index, random }, &|random| self.draw_usual(random), waits_in);
+        }
+        let (position, index) =
+            self.numbering.scenario_at(index).expect("only runs that the promise knows are asked for");
+        self.draws[position](&mut Draw { index, random })
+    }
+
     /// The schedules of its runs, in all checks that they count for.
     pub fn all_schedules(&self, options: Options) -> impl Iterator<Item = Plan<W::Setup, W::Entry>> {
         let checks: BTreeSet<&str> = self.numbering.checks().collect();
@@ -152,7 +161,8 @@ impl<W: World> PromiseTest<W> {
         let pilot_runs = PILOT_RUNS.min(max_runs);
         let indices: Vec<u64> = extreme.indices(pilot_runs).collect();
         let has_follow_ups = false;
-        let (_, evidence) = explore::probe(self, self.name, options.seed, &indices, has_follow_ups, on_progress);
+        let seed = extreme.seed(options.seed);
+        let (_, evidence) = explore::probe(self, self.name, seed, &indices, has_follow_ups, on_progress);
         if evidence.of(needed) > 0 { max_runs } else { pilot_runs }
     }
 
@@ -166,13 +176,11 @@ impl<W: World> Experiment for PromiseTest<W> {
     type Setup = W::Setup;
 
     fn draw(&self, seed: Seed, index: u64) -> Plan<W::Setup, W::Entry> {
-        let random = Random::seed_from_u64(seed.part("schedule", 0).seed());
-        if let Some((extreme, index)) = self.extreme_at(index) {
-            return (extreme.draw)(&mut Draw { index, random }, &|random| self.draw_usual(random));
-        }
-        let (position, index) =
-            self.numbering.scenario_at(index).expect("only runs that the promise knows are asked for");
-        self.draws[position](&mut Draw { index, random })
+        self.draw_with(seed, index, &|_| Vec::new())
+    }
+
+    fn draw_for_the_code(&self, seed: Seed, index: u64) -> Plan<W::Setup, W::Entry> {
+        self.draw_with(seed, index, &|schedule| self.world.waits(seed, schedule))
     }
 
     fn run(&self, seed: Seed, schedule: &Plan<W::Setup, W::Entry>, detail: Detail) -> Trial {
@@ -242,7 +250,7 @@ impl<W: World> PromiseRuns for PromiseTest<W> {
 
     fn examine_one(&self, seed: u64, index: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Finding {
         if self.extreme_at(index).is_some() {
-            return explore::examine_without_follow_ups(self, self.name, seed, [index].into_iter(), on_progress).0;
+            return explore::examine_without_follow_ups(self, self.name, [(seed, index)].into_iter(), on_progress).0;
         }
         self.examine(seed, &[index], &mut Evidence::default(), on_progress).0
     }
@@ -253,9 +261,12 @@ impl<W: World> PromiseRuns for PromiseTest<W> {
         options: Options,
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        let indices_of = |extreme: &Extreme<W>| extreme.indices(self.runs_of_extreme(extreme, options, on_progress));
-        let indices: Vec<Range<u64>> = self.extremes_of(check).map(indices_of).collect();
-        explore::examine_without_follow_ups(self, self.name, options.seed, indices.into_iter().flatten(), on_progress)
+        let mut runs = Vec::new();
+        for extreme in self.extremes_of(check) {
+            let indices = extreme.indices(self.runs_of_extreme(extreme, options, on_progress));
+            runs.extend(indices.map(|index| (extreme.seed(options.seed), index)));
+        }
+        explore::examine_without_follow_ups(self, self.name, runs.into_iter(), on_progress)
     }
 
     fn needs(&self) -> &[&'static str] {

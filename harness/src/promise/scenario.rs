@@ -9,6 +9,7 @@ use std::sync::Arc;
 use explore::{Options, Plan};
 use sim::Random;
 use sim::choice::Fnv;
+use sim::wait::Wait;
 
 /// How many indices the promise's own generator has, and each scenario. No `--deep` run needs as many.
 const INDICES: u64 = 1_000_000;
@@ -27,7 +28,10 @@ pub(crate) struct Sources<S, E> {
     pub any: Source<S, E>,
 }
 
-type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync;
+/// Runs a schedule with the code under test, and says for how long the nodes have waited in it.
+pub(crate) type WaitsIn<'a, S, E> = &'a dyn Fn(&Plan<S, E>) -> Vec<Wait>;
+
+type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>, WaitsIn<'_, S, E>) -> Plan<S, E> + Send + Sync;
 
 /// A named generator of more runs for one promise. They come after everything else has found nothing, because their
 /// stories are longer. They give no evidence, and have no follow-ups.
@@ -51,12 +55,29 @@ impl<S, E> Scenario<S, E> {
         runs: u64,
         draw: impl Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
     ) -> Self {
-        Scenario { promise, check: promise, name, runs, only_if: None, draw: Box::new(draw) }
+        let draw: Box<Generator<S, E>> = Box::new(move |random, usual, _| draw(random, usual));
+        Scenario { promise, check: promise, name, runs, only_if: None, draw }
+    }
+
+    /// A scenario whose times depend on the code under test. For the digest in a token it is told of no waits.
+    pub(crate) fn timed(
+        promise: &'static str,
+        name: &'static str,
+        runs: u64,
+        draw: impl Fn(&mut Draw, WaitsIn<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
+    ) -> Self {
+        let draw: Box<Generator<S, E>> = Box::new(move |random, _, waits_in| draw(random, waits_in));
+        Scenario { promise, check: promise, name, runs, only_if: None, draw }
     }
 
     /// The most runs that it has in a check with these options.
     pub(crate) fn max_runs(&self, options: Options) -> u64 {
         if self.only_if.is_some() { self.runs } else { options.schedules(self.runs) }
+    }
+
+    /// The seed of its runs in a check with this one.
+    pub(crate) fn seed(&self, of_the_check: u64) -> u64 {
+        if self.only_if.is_some() { report::DEFAULT_SEED } else { of_the_check }
     }
 
     /// The index of the scenario's first run, among those of its check.

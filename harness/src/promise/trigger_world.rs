@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use explore::{Detail, Lowered, Plan, Quantity, Resolved};
 use sim::trigger::Trigger;
+use sim::wait::Wait;
 use sim::{Seed, Trace};
 
 use super::world::World;
@@ -78,6 +79,10 @@ impl<W: World> World for TriggerWorld<W> {
 
     fn play_quietly(&self, seed: Seed, schedule: &Schedule<Self>) -> Played<W::Seen> {
         self.play_with(seed, schedule, Detail::Verdict)
+    }
+
+    fn waits(&self, seed: Seed, schedule: &Schedule<Self>) -> Vec<Wait> {
+        self.world.waits(seed, &split_triggers(schedule).0)
     }
 
     /// A trigger names its targets, so their number stays.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use explore::{Evidence, Lowered, Plan, Resolved, Verdict, Violation};
 use sim::crash_point::CrashPoint;
+use sim::wait::Wait;
 use sim::{Seed, Trace};
 
 use super::scenario::Scenario;
@@ -27,6 +28,11 @@ pub trait World: Send + Sync + 'static {
     /// Plays a schedule without making the texts that only a story needs, if that is faster.
     fn play_quietly(&self, seed: Seed, schedule: &Plan<Self::Setup, Self::Entry>) -> Played<Self::Seen> {
         self.play(seed, schedule)
+    }
+
+    /// For how long the nodes [wait](sim::wait) in a run of this schedule, if the world has nodes.
+    fn waits(&self, _seed: Seed, _schedule: &Plan<Self::Setup, Self::Entry>) -> Vec<Wait> {
+        Vec::new()
     }
 
     /// The entry for one more crash in this schedule, if the promise of this name must still hold with it.

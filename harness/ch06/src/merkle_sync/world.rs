@@ -140,7 +140,10 @@ impl Workload for Syncing {
 
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
-    const WEIGHS_MESSAGES: bool = true;
+
+    fn weighs_messages(_: &harness::processes::Run<Self::Extra>) -> bool {
+        true
+    }
 
     fn configs(schedule: &Schedule<Self>) -> Vec<Config> {
         backups(schedule).tables(schedule.setup.nodes).into_iter().map(|backup| Config { backup }).collect()

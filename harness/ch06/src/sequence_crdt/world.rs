@@ -212,7 +212,10 @@ impl Workload for Editing {
 
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
-    const WEIGHS_MESSAGES: bool = true;
+
+    fn weighs_messages(_: &harness::processes::Run<Self::Extra>) -> bool {
+        true
+    }
     const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     fn step(ask: &Ask, node: NodeId, history: &History<Self>) -> Step<Self> {

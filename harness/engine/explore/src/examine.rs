@@ -121,14 +121,16 @@ impl RunKey {
         experiment.digest(&experiment.draw(self.run_seed, self.index))
     }
 
-    /// Runs the whole schedule for its verdict.
-    fn run<X: Experiment>(&self, experiment: &X, check: &str, plan: &Plan<X::Setup, X::Entry>) -> Trial {
+    /// Draws the whole schedule, and runs it for its verdict.
+    fn run<X: Experiment>(&self, experiment: &X, check: &str) -> (Plan<X::Setup, X::Entry>, Trial) {
         let _run = narration::begin(check, || (self.run_id(None, self.digest(experiment)), None));
-        experiment.run(self.run_seed, plan, Detail::Verdict)
+        let plan = self.plan(experiment);
+        let trial = experiment.run(self.run_seed, &plan, Detail::Verdict);
+        (plan, trial)
     }
 
     fn plan<X: Experiment>(&self, experiment: &X) -> Plan<X::Setup, X::Entry> {
-        let mut plan = experiment.draw(self.run_seed, self.index);
+        let mut plan = experiment.draw_for_the_code(self.run_seed, self.index);
         for point in &self.crashes {
             plan.entries.extend(experiment.crash(&plan, *point));
         }
@@ -235,8 +237,7 @@ fn run_until_found<X: Experiment, T>(
     let mut drawn = indices.iter().map(|&index| FollowUp { index, crashes: Vec::new() });
     while let Some(run) = drawn.next().or_else(|| follow_ups.next()) {
         let key = RunKey { crashes: run.crashes.clone(), ..RunKey::new(seed, check, run.index) };
-        let plan = key.plan(experiment);
-        let trial = key.run(experiment, check, &plan);
+        let (plan, trial) = key.run(experiment, check);
         if let Some(found) = found(&key, &plan, &trial) {
             return Some(found);
         }
@@ -246,19 +247,17 @@ fn run_until_found<X: Experiment, T>(
     None
 }
 
-/// Tests a promise in the schedules with these numbers, without asking for evidence and without follow-ups. Also
+/// Tests a promise in the schedules with these seeds and numbers, without asking for evidence and without follow-ups. Also
 /// returns how many were run.
 pub fn examine_without_follow_ups<X: Experiment>(
     experiment: &X,
     check: &str,
-    seed: u64,
-    indices: impl Iterator<Item = u64>,
+    runs: impl Iterator<Item = (u64, u64)>,
     on_progress: &mut dyn FnMut(RunProgress),
 ) -> (Finding, u64) {
     let mut schedules = 0;
-    for key in indices.map(|index| RunKey::new(seed, check, index)) {
-        let plan = key.plan(experiment);
-        let trial = key.run(experiment, check, &plan);
+    for key in runs.map(|(seed, index)| RunKey::new(seed, check, index)) {
+        let (plan, trial) = key.run(experiment, check);
         schedules += 1;
         on_progress(RunProgress::Schedule(schedules));
         if let Some(finding) = confirm_and_shrink(experiment, &key, &plan, &trial, false, on_progress) {
@@ -397,7 +396,12 @@ fn resolve_token<'a, X: Experiment>(experiment: &'a X, token: &Token) -> Result<
         return Err(TokenError::OtherVersion);
     }
     let kept = kept.clone().unwrap_or_else(|| (0..plan.entries.len()).collect());
-    Case::new(experiment, &key, &plan, Reduction { kept, lowered: lowered.clone() }).ok_or(TokenError::OtherVersion)
+    let mut case = Case::new(experiment, &key, &plan, Reduction { kept, lowered: lowered.clone() });
+    // A schedule that is timed for today's code may lack an entry or a number that it had when the token was made.
+    if case.is_none() && crashes.is_empty() && experiment.digest(&plan) != *drawn {
+        case = Case::new(experiment, &key, &plan, Reduction::all(plan.entries.len()));
+    }
+    case.ok_or(TokenError::OtherVersion)
 }
 
 /// Whether a run that kept its promise is repeated to check that it is deterministic: the first, the 9th, the 65th, and

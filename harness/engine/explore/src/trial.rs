@@ -25,6 +25,13 @@ pub trait Experiment {
     /// The schedule with this number.
     fn draw(&self, seed: Seed, index: u64) -> Plan<Self::Setup, Self::Entry>;
 
+    /// The same schedule, with the times that are worst for the code under test, if its scenario looks for those. This
+    /// is the one that is run. A token has the digest of the [drawn](Experiment::draw) one, so it outlives a change of
+    /// that code.
+    fn draw_for_the_code(&self, seed: Seed, index: u64) -> Plan<Self::Setup, Self::Entry> {
+        self.draw(seed, index)
+    }
+
     /// Runs a schedule. With [`Detail::Story`] the trace is complete; otherwise it may be [quiet](Trace::quietly).
     fn run(&self, seed: Seed, plan: &Plan<Self::Setup, Self::Entry>, detail: Detail) -> Trial;
 

@@ -14,6 +14,7 @@
 //! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints; [`upkeep`]: which events only keep a given
 //!   log going.
 //! - [`fault`]: what can go wrong; [`swarm`] generates random faults; a [`trigger`] waits for a message.
+//! - [`wait`]: the timers and silences of nodes, by which a scenario can time its faults.
 //! - [`fault_log`]: what each fault of a run has done; [`merged_faults`]: those that differ only in their links.
 //! - [`disk`]: what survives a crash; [`crash_point`]: where a crash is worth trying.
 //! - [`host`]: the interface between the world and the processes in it; [`local`] and [`pair`] are on the side of the
@@ -70,6 +71,7 @@ pub mod trace;
 pub mod trail;
 pub mod trigger;
 pub mod upkeep;
+pub mod wait;
 pub mod world;
 
 pub use choice::{Pick, Random, Seed};

@@ -22,6 +22,7 @@ use crate::node_id::NodeId;
 use crate::past::Past;
 use crate::trace::{EventId, Lane, Tone, Trace};
 use crate::trigger::Trigger;
+use crate::wait::{Wait, Waits};
 
 /// A node of a world, before the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -240,6 +241,16 @@ impl<X: Protocol> World<X> {
     /// The faults that [triggers](crate::trigger) have become since the last call.
     pub fn take_triggered(&mut self) -> Vec<Fault> {
         self.engine.take_triggered()
+    }
+
+    /// Begins to record for how long the nodes [wait](crate::wait).
+    pub fn record_waits(&mut self) {
+        self.engine.waits = Some(Box::new(Waits::new(self.nodes().count())));
+    }
+
+    /// The waits since [`record_waits`](World::record_waits), which ends their recording.
+    pub fn take_waits(&mut self) -> Vec<Wait> {
+        self.engine.waits.take().map_or_else(Vec::new, |waits| waits.all)
     }
 
     /// At that time all faults end permanently, and every node that is down restarts, except those that are permanently

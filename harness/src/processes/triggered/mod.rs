@@ -15,6 +15,12 @@
 //! - `many_in_turn`: the nodes of a large cluster restart or resume one after another, while all messages are lost.
 //! - `clock_resets`: a node restarts, and its wall clock shows the same time at every boot.
 //!
+//! Two scenarios are timed by the [waits](sim::wait) of the code under test. Every promise with a deadline after lost
+//! messages should have them:
+//!
+//! - `outages_until_timers`: an outage ends just after a node has set a timer, or has fallen silent.
+//! - `requests_before_timers`: after a lost message, requests keep coming just before a timer would fire.
+//!
 //! # For an author
 //!
 //! Add triggered faults to the promise about recovery, in a check of the last stage:
@@ -22,6 +28,8 @@
 //! ```text
 //! // what may fail, the number of runs, the time to recover
 //! .triggered(&allowed, 100, Schedules::Any(|_| DEADLINE_MS + 100))
+//! .outages_until_timers(&allowed, 12, Schedules::Any(|_| DEADLINE_MS + 100))
+//! .requests_before_timers(ordinary::REQUESTS, 6)
 //! ```
 //!
 //! An earlier stage that promises recovery gets its own with `.triggered_early`, and with the faults of that stage. All
@@ -47,10 +55,12 @@ mod generator;
 mod restarts;
 #[cfg(test)]
 mod tests;
+mod timers;
 mod triggers;
 
 pub(crate) use clock_resets::clock_resets;
 pub use generator::Schedules;
 pub(crate) use generator::{EARLY_NAMES, NAMES, ScheduleGenerator, TriggeredScenario, is_inside_a_handler, scenarios};
 pub(crate) use restarts::{in_turn, late_duplicates, restarts};
+pub(crate) use timers::{outages, requests_before_a_timer};
 pub use triggers::rising_lengths;

@@ -219,7 +219,10 @@ impl Workload for Watching {
 
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
-    const WEIGHS_MESSAGES: bool = true;
+
+    fn weighs_messages(_: &harness::processes::Run<Self::Extra>) -> bool {
+        true
+    }
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::change_feed());
 

@@ -40,6 +40,7 @@ use crate::node_id::NodeId;
 use crate::past::{Actions, Past};
 use crate::queue::Queue;
 use crate::trace::{EventId, Lane, Life, MessageId, Trace};
+use crate::wait::Waits;
 
 pub use limits::{Counts, Limits, Stop};
 pub use moves::describe_act;
@@ -181,6 +182,8 @@ pub(crate) struct Engine {
     pub stopped: Option<Stop>,
     /// The requests that nodes have handled, with their events, until the world takes them. A quiet run has none.
     pub handled_inputs: Vec<(Handle, EventId)>,
+    /// Only a run that records its waits has them.
+    pub waits: Option<Box<Waits>>,
     seed: Seed,
     queue: Queue<Event>,
     nodes: Vec<Node>,
@@ -243,6 +246,7 @@ impl Engine {
             disk_losses: Vec::new(),
             stopped: None,
             handled_inputs: Vec::new(),
+            waits: None,
             seed,
             queue: Queue::new(),
             nodes: scripted.iter().map(node).collect(),

@@ -280,6 +280,9 @@ impl Engine {
                 if let Some(triggers) = &mut self.triggers {
                     triggers.record_timer(after_us);
                 }
+                if let Some(waits) = &mut self.waits {
+                    waits.record(node, self.now_us, due_us);
+                }
                 self.trace.timer_set(host, node, timer, due_us);
                 let event = Event::Timer { node, boot, timer };
                 match &mut self.script {
@@ -323,6 +326,11 @@ impl Engine {
         let id = self.trace.send(self.now_us, lane(from), lane(to), text);
         self.trace.mark_message(id, || host.as_log_message(message));
         self.counts.sent += u64::from(from != to);
+        if let Some(waits) = &mut self.waits
+            && from != to
+        {
+            waits.record_message(from, self.now_us);
+        }
         if let Some(script) = self.script.as_mut().filter(|_| from != to) {
             let arrival = Arrival { from, to, nth, message, id, is_duplicate: false };
             return script.keep_message(self.now_us, arrival, host.message_bytes(message));

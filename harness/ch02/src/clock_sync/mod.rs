@@ -122,6 +122,7 @@ fn table() -> Table<Timekeeping> {
             .random("everything", runs(30), scenarios::everything)
             .extremes(&any_faults, Counts::USUAL)
             .triggered(&any_faults, 22, Schedules::Own)
+            .outages_until_timers(&any_faults, 6, Schedules::Own)
             .restarts(&any_faults, 3, Schedules::Own),
     ]
 }

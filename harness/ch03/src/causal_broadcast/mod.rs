@@ -261,6 +261,7 @@ fn at_the_limits() -> Check<Clients<Broadcasting>> {
             .extremes(&allowed, Counts::USUAL)
             // 120 runs, each of which goes on until just past the deadline for a repair.
             .triggered(&allowed, 120, Schedules::Any(|_| contract::REPAIR_MS + 100))
+            .outages_until_timers(&allowed, 12, Schedules::Any(|_| contract::REPAIR_MS + 100))
             .last_survivor(ordinary::CRASHES, 2)
         .testing(ALL_OR_NONE)
             .scripted("crowd", runs(1), ordering::crowd)

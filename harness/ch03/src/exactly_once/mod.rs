@@ -91,7 +91,8 @@ fn table(nodes: Nodes<Bank>) -> Table<Bank> {
             .random("bad_network_for_a_while", runs(10), network::bad_network)
             .scripted("longest_outage", runs(1), network::outage)
             .scripted("first_messages_lost", runs(2), network::losses)
-            .scripted("outage_with_a_full_window", runs(1), network::outage_with_a_full_window),
+            .scripted("outage_with_a_full_window", runs(1), network::outage_with_a_full_window)
+            .requests_before_timers(ordinary::WITH_THE_WIDEST_WINDOW, 6),
 
         promise("a_repeated_message_takes_effect_once", ledger_agrees::<TWICE>, &[ANSWERED, DUPLICATED])
             .partial_invariant(ledger_agrees_in_a_play::<TWICE>)
@@ -182,6 +183,7 @@ fn table(nodes: Nodes<Bank>) -> Table<Bank> {
                 .extremes(&allowed, Counts::USUAL)
                 // These add faults to the runs of any promise, and extend them to just past the deadline for an answer.
                 .triggered(&allowed, 200, Schedules::Any(|_| contract::PATIENCE_MS + 100))
+                .outages_until_timers(&allowed, 12, Schedules::Any(|_| contract::PATIENCE_MS + 100))
                 .clock_resets(&allowed, 8, Schedules::Any(|_| contract::PATIENCE_MS + 100))
                 .restarts(&allowed, 4, Schedules::Any(|_| contract::PATIENCE_MS + 100))
                 .late_duplicates(&allowed, 8, Schedules::Any(|_| contract::PATIENCE_MS + 100))

@@ -31,7 +31,7 @@ use scenarios::losses::{Blackout, Crashes, Outage, backlog, nothing_arrives};
 use scenarios::parts::{LATEST_HEAL_MS, QUIET_MS, Restarts};
 use scenarios::permanent_crash::{BEFORE_IDLE_MS, EARLY_MS, LAST_MS, MIDWAY_MS, down_at_ms};
 use scenarios::separation::{GroupRestart, separated};
-use scenarios::{crashes, fault_free, idle, losses, ordinary, permanent_crash, random, separation, small};
+use scenarios::{crashes, fault_free, idle, losses, ordinary, permanent_crash, random, separation, slow_spread, small};
 // A test of the solutions measures the costs in larger clusters.
 #[doc(hidden)]
 pub use world::Gossiping;
@@ -105,7 +105,9 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .random("values_during_the_repair", runs(4), losses::values_during_the_repair)
             .search("three_nodes", everywhere(small::partitions))
             .search("halves", everywhere(small::halves))
-            .in_turn(&ordinary::before_crashes(), 4, ordinary::one_value),
+            .in_turn(&ordinary::before_crashes(), 4, ordinary::one_value)
+            .requests_before_timers(ordinary::DURING_A_REPAIR, 6)
+            .repeated_if(rules::CLOSE_CALL, "luck", 600, slow_spread::race),
 
         promise(NO_SINGLE_NODE, repaired, &[REACHED, CRASHED])
             .scripted("each_of_eight", runs(8), permanent_crash::each_of_eight)
@@ -132,6 +134,7 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .random("short_crashes", runs(8), random::short_crashes)
             .search("two_nodes", everywhere(small::crashes))
             .triggered(&allowed, 56, Schedules::Own)
+            .outages_until_timers(&allowed, 6, Schedules::Own)
             .restarts(&allowed, 4, Schedules::Own),
 
         promise(SILENCE, falls_silent, &[REACHED])
@@ -201,6 +204,7 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
                 .extremes(&allowed, Counts::USUAL)
                 .clock_resets(&allowed, 8, Schedules::Own)
                 .in_turn(&allowed, 6, ordinary::one_value)
+                .timed("turns_line_up", 4, slow_spread::turns_line_up)
             .testing(SILENCE)
                 .scripted("longest_fault", runs(3), idle::longest_fault),
     ]

@@ -83,6 +83,8 @@ pub const WINDOW_MS: u64 = 10_000;
 ///
 /// - **The promises of stage 1 hold with any number of nodes.** A crash must still be noticed within [`DETECT_MS`] ms,
 ///   and mistakes must still be short.
+/// - With more than 7 nodes, gossip may be late at any time. So even [`SETTLE_MS`] ms after the last crash, a live node
+///   may be suspected, but for no longer than [`SLIP_MS`] ms at a time.
 /// - **Few messages are still enough.** The limit is still [`MESSAGES_A_WINDOW`] messages from each node in a window of
 ///   [`WINDOW_MS`] ms.
 ///

@@ -79,7 +79,9 @@ fn table() -> Table<Detection> {
             .random("two_together", runs(1), crashes::two_together)
             .random("at_boot", runs(1), crashes::at_boot)
             .random("after_a_while", runs(3), crashes::after_a_while)
-            .random("one_after_another", runs(3), crashes::one_after_another),
+            .random("one_after_another", runs(3), crashes::one_after_another)
+            .extreme("before_the_last_boot", 2, |draw, _| crashes::before_the_last_boot(draw, &[3, 7]))
+            .timed("after_a_heartbeat", 12, |draw, waits_in| crashes::after_a_heartbeat(draw, waits_in, &[7, 5])),
 
         promise(SLOW_IS_NOT_DEAD, every_promise, &[DELIVERED, CLOCK])
             .holds_with_fewer_nodes()
@@ -162,9 +164,12 @@ fn table() -> Table<Detection> {
                 .random("at_boot_among_many", runs(1), crashes::at_boot_among_many)
                 .random("special_pair", runs(5), crashes::special_pair)
                 .random("staggered_boots", runs(10), crashes::staggered_boots)
+                .extreme("among_late_boots", 2, |draw, _| crashes::before_the_last_boot(draw, &[8, 30]))
+                .timed("after_gossip", 3, |draw, waits_in| crashes::after_a_heartbeat(draw, waits_in, &[8, 12, 30]))
             .testing(SLOW_IS_NOT_DEAD)
                 .scripted("quiet_30", runs(1), slow::quiet_30)
-                .random("quiet_many", runs(1), slow::quiet_many),
+                .random("quiet_many", runs(1), slow::quiet_many)
+                .extreme("scattered_boots", 2, |draw, _| crashes::scattered_boots(draw)),
 
         check("every_promise_holds_in_hard_runs", &[NOTICED])
             .testing(CRASH_IS_NOTICED)

@@ -49,11 +49,15 @@ impl Protocol for Detection {
 /// Further settings of a run.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Extra {
-    /// How long after each node the next one boots, in milliseconds.
+    /// How long after each node the next one boots, in milliseconds. The times wrap around after [`ALL_BOOTED_MS`], so
+    /// a large number scatters them.
     pub apart_ms: u64,
     /// Whether the [message limit](MESSAGES_A_WINDOW) applies in full, because the only fault is one permanent crash.
     pub is_calm: bool,
 }
+
+/// The latest time at which a node boots.
+pub const ALL_BOOTED_MS: u64 = 500;
 
 /// The longest pause that the contract allows.
 pub const MAX_PAUSE_MS: u64 = 32_000;
@@ -83,7 +87,7 @@ impl Workload for Detection {
     }
 
     fn joins_ms(schedule: &Schedule<Detection>, node: NodeId) -> u64 {
-        schedule.setup.extra.apart_ms * node.index() as u64
+        schedule.setup.extra.apart_ms * node.index() as u64 % (ALL_BOOTED_MS + 1)
     }
 
     fn step(request: &Infallible, _: NodeId, _: &History<Detection>) -> Step<Detection> {

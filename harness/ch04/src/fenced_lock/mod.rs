@@ -160,7 +160,8 @@ fn table() -> Table<Locks> {
             .random("both_restart", runs(4), restarts::both_restart)
             .random("wanted_still", runs(7), restarts::wanted_still)
             .random("had_before", runs(4), restarts::had_before)
-            .random("between_turns", runs(11), restarts::between_turns),
+            .random("between_turns", runs(11), restarts::between_turns)
+            .extreme("same_wall_clock_again", 1, |draw, _| old_messages::same_wall_clock_again(draw)),
 
         promise(HOLDER_KEEPS, all![lock_kept, true_answers, one_holder, tokens_grow], &[KEPT])
             .random("long_hold", runs(4), plain::long_hold),
@@ -169,7 +170,8 @@ fn table() -> Table<Locks> {
             .random("from_before_a_restart", runs(19), old_messages::from_before_a_restart)
             .scripted("stale_renewals", runs(2), old_messages::stale_renewals)
             .random("never_given_back", runs(6), old_messages::never_given_back)
-            .random("duplicates", runs(12), old_messages::late_messages),
+            .random("duplicates", runs(12), old_messages::late_messages)
+            .extreme("stale_request_of_a_waiter", 10, |draw, _| old_messages::stale_request_of_a_waiter(draw)),
 
         promise(FREE_AGAIN, all![free_again, tokens_grow, true_answers, one_holder], &[PASSED_ON, CRASHED])
             .random("holder_dies", runs(3), plain::holder_dies)
@@ -331,6 +333,7 @@ fn at_the_limits() -> Check<Clients<Locks>> {
             .scripted("most_boots", runs(1), restarts::many_boots)
             .scripted("death_after_70_s", runs(3), takeovers::death_after_70_s)
             .triggered(&extremes::among_clients(), 90, Schedules::Any(extremes::recovery_ms))
+            .outages_until_timers(&extremes::among_clients(), 12, Schedules::Any(extremes::recovery_ms))
             .clock_resets(&extremes::among_clients(), 8, Schedules::Any(extremes::recovery_ms))
             .restarts(&extremes::among_clients(), 3, Schedules::Any(extremes::recovery_ms))
             .late_duplicates(&extremes::among_clients(), 8, Schedules::Any(extremes::recovery_ms))

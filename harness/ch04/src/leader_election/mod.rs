@@ -84,6 +84,7 @@ fn table() -> Table<Electing> {
                 .extreme("all_changes_among_few", 12, |draw, _| scenarios::all_changes_among_few(draw))
             .testing(RECOVERY)
                 .triggered(&any_faults, 14, Schedules::Own)
+                .outages_until_timers(&any_faults, 12, Schedules::Own)
                 .restarts(&any_faults, 4, Schedules::Own),
 
         promise(UNSTABLE, rules::unstable_node_does_not_lead, &[AGREED, LEADER_CRASHED, RESTARTED])

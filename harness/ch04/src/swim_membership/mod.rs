@@ -142,6 +142,7 @@ fn table(nodes: Nodes<Listing>) -> Table<Listing> {
             .testing(LISTS_SETTLE)
                 .extremes(&world::allowed(), Counts::USUAL)
                 .triggered(&world::allowed(), 36, Schedules::Own)
+                .outages_until_timers(&world::allowed(), 6, Schedules::Own)
                 .clock_resets(&world::one_restart(), 4, Schedules::Own)
                 .restarts(&world::allowed(), 3, Schedules::Own)
                 .in_turn(&world::allowed(), 2, scenarios::ordinary::one_farewell)

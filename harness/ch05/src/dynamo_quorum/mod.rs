@@ -146,12 +146,15 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
                 .late_duplicates(&extreme_faults(), 8, Schedules::Own)
             .testing(HOMES_GET_PUTS)
                 .triggered(&extreme_faults(), 24, Schedules::Own)
+                .outages_until_timers(&extreme_faults(), 6, Schedules::Own)
                 .restarts(&extreme_faults(), 4, Schedules::Own)
             .testing(TWO_ARE_ENOUGH)
                 .triggered(&extreme_faults(), 25, Schedules::Any(|_| contract::REPAIR_MS))
+                .outages_until_timers(&extreme_faults(), 6, Schedules::Any(|_| contract::REPAIR_MS))
                 .steady_stream(scenarios::ordinary::REQUESTS, 4)
             .testing(HANDOVER)
                 .triggered(&extreme_faults(), 16, Schedules::Own)
+                .outages_until_timers(&extreme_faults(), 6, Schedules::Own)
                 .late_duplicates(&extreme_faults(), 8, Schedules::Own),
     ]
 }

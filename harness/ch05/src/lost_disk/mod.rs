@@ -155,6 +155,7 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
             .random("any_faults", runs(54), scenarios::any_faults)
             .extremes(&allowed_faults(), Counts::USUAL)
             .triggered(&allowed_faults(), 50, Schedules::Any(|_| SETTLED_MS))
+            .outages_until_timers(&allowed_faults(), 12, Schedules::Any(|_| SETTLED_MS))
             .clock_resets(&allowed_faults(), 8, Schedules::Any(|_| SETTLED_MS))
             .restarts(&allowed_faults(), 4, Schedules::Any(|_| SETTLED_MS))
             .late_duplicates(&allowed_faults(), 8, Schedules::Any(|_| SETTLED_MS))

@@ -159,6 +159,7 @@ fn table(nodes: Nodes<Replicating>) -> Table<Replicating> {
                 // lie within a run.
                 .extremes(&limits::extreme_faults(), Counts { any_lengths: 2, ..Counts::USUAL })
                 .triggered(&limits::extreme_faults(), TRIGGERED_RUNS, Schedules::Any(|_| 0))
+                .outages_until_timers(&limits::extreme_faults(), 12, Schedules::Any(|_| 0))
             .testing(NEW_VIEW)
                 .steady_stream(scenarios::ordinary::REQUESTS, STREAM_RUNS)
                 .second_key(scenarios::ordinary::REQUESTS, SECOND_KEY_RUNS)

@@ -231,6 +231,7 @@ fn node_table(nodes: Nodes<Counting>) -> Table<Counting> {
                 .random("any_size", runs(1), crashes::any_size)
                 .extremes(&allowed, Counts { any_lengths: 4, ..Counts::USUAL })
                 .triggered(&allowed, 12, Schedules::Own)
+                .outages_until_timers(&allowed, 12, Schedules::Own)
                 .clock_resets(&allowed, 8, Schedules::Own)
                 .restarts(&allowed, 3, Schedules::Own)
             .testing(SILENCE)

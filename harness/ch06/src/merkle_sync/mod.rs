@@ -127,6 +127,7 @@ fn table(nodes: Nodes<Syncing>) -> node_table::Table<Syncing> {
             .testing(NO_WRITE_LOST)
                 .extremes(&allowed, Counts::USUAL)
                 .triggered(&allowed, 100, Schedules::Own)
+                .outages_until_timers(&allowed, 12, Schedules::Own)
                 .clock_resets(&allowed, 8, Schedules::Own)
                 .restarts(&allowed, 4, Schedules::Own)
             .testing(rules::AGREE)

@@ -135,6 +135,7 @@ pub enum Answer {
 ///   last fault, a node's disk must hold at most [`DISK_PER_NODE_BYTES`] bytes for each node plus
 ///   [`DISK_PER_ELEMENT_BYTES`] bytes for each element in the set.
 /// - This bound applies no matter how many elements were ever added and removed, at this node or elsewhere.
+/// - From the same time on, the messages that nodes send must not grow with the number of removals either.
 ///
 /// # Stage 6: Idle nodes, and the limits
 ///
@@ -167,6 +168,8 @@ pub enum Answer {
 /// 9. **Runs.** A run fails if it has more than 100,000 events or 10,000 messages in flight, so don't retry each change
 ///    in a separate message.
 /// 10. **Always.** A wrong set or a missing answer may also fail the checks for later promises.
+/// 11. **Growth.** After hundreds of removals, an idle node's message may be longer than any that was sent during the
+///     first few, but only by as many bytes as a disk may hold.
 pub trait GuestList: Process<Config = (), Input = Request, Output = Answer> {}
 // ANCHOR_END: node
 

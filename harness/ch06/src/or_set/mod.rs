@@ -220,7 +220,8 @@ fn node_table(nodes: Nodes<Listing>) -> Table<Listing> {
             .scripted("crossing", runs(1), late_changes::many_crossing)
             .scripted("all_leave_at_once", runs(4), disks::all_leave_at_once)
             .scripted("some_leave", runs(2), disks::some_leave)
-            .search("walks", crash_walks.about(&[DISK])),
+            .search("walks", crash_walks.about(&[DISK]))
+            .extreme("few_and_many_visits", 1, |_, _| disks::few_and_many_visits()),
 
         promise(SILENCE, rules::is_silent, &[IDLE])
             .random("any_faults", runs(2), |draw| mixed::then_idle(draw, &CHANGES))
@@ -264,6 +265,7 @@ fn node_table(nodes: Nodes<Listing>) -> Table<Listing> {
                 .random("large_states", runs(5), with_reads(limits::crashes))
                 .extremes(&allowed, Counts::USUAL)
                 .triggered(&allowed, 100, Schedules::Own)
+                .outages_until_timers(&allowed, 12, Schedules::Own)
                 .clock_resets(&allowed, 8, Schedules::Own)
                 .restarts(&allowed, 4, Schedules::Own)
             .testing(DISK)

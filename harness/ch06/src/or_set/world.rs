@@ -169,6 +169,11 @@ impl Workload for Listing {
         replicas::reworded(request)
     }
 
+    /// Only runs that stay idle for a while show whether messages grow.
+    fn weighs_messages(run: &Run) -> bool {
+        run.end_ms > run.heal_ms + 2 * replicas::AGREED_MS
+    }
+
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         MAX_CRASHES
     }

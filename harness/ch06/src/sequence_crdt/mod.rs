@@ -125,6 +125,7 @@ fn table(nodes: Nodes<Editing>) -> Table<Editing> {
                 .scripted("long_silence", runs(12), silence)
                 .extremes(&extreme_faults(), Counts::USUAL)
                 .triggered(&extreme_faults(), 52, Schedules::Own)
+                .outages_until_timers(&extreme_faults(), 6, Schedules::Own)
                 .clock_resets(&extreme_faults(), 8, Schedules::Own)
                 .restarts(&extreme_faults(), 4, Schedules::Own)
                 .steady_stream(scenarios::ordinary::REQUESTS, 2)

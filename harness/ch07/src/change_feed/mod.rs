@@ -139,6 +139,7 @@ fn table(nodes: Nodes<Watching>) -> Table<Watching> {
             .scripted("limits", runs(6), scenarios::limits)
             .extremes(&all_but_the_log, Counts::USUAL)
             .triggered(&all_but_the_log, 40, Schedules::Any(|_| TAIL_MS))
+            .outages_until_timers(&all_but_the_log, 6, Schedules::Any(|_| TAIL_MS))
             .clock_resets(&all_but_the_log, 8, Schedules::Any(|_| TAIL_MS))
             .restarts(&all_but_the_log, 3, Schedules::Any(|_| TAIL_MS))
             .late_duplicates(&all_but_the_log, 8, Schedules::Any(|_| TAIL_MS))

@@ -220,6 +220,7 @@ fn additions_and_removals(_: &Searches) -> Table<Changing> {
             .random("replaced_members", runs(3), scenarios::replaced_members)
             .extremes(&scenarios::any_faults(), Counts::USUAL)
             .triggered(&scenarios::any_faults(), TRIGGERED_RUNS, Schedules::Own)
+            .outages_until_timers(&scenarios::any_faults(), 6, Schedules::Own)
             .clock_resets(&scenarios::any_faults(), 4, Schedules::Own)
             .restarts(&scenarios::any_faults(), RESTART_RUNS, Schedules::Own)
             .late_duplicates(&scenarios::any_faults(), 8, Schedules::Own),

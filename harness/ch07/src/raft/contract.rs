@@ -17,7 +17,7 @@ pub type Index = u64;
 pub const ELECTION_MS: u64 = 3_000;
 /// How long it may take for all nodes to hear of a leader, in milliseconds.
 pub const SETTLED_MS: u64 = 1_000;
-/// How long an old leader may keep leading once it can hear of a later term, in milliseconds.
+/// How long an old leader may keep leading once it can reach all the others again, in milliseconds.
 pub const STEP_DOWN_MS: u64 = 500;
 /// How long the cluster has to be stable before a refusal must name the leader, in milliseconds.
 pub const STABLE_MS: u64 = 500;
@@ -60,7 +60,7 @@ pub const MESSAGES_PER_S: u64 = 1_000;
 /// - That leader must remain the leader until something else fails.
 /// - A node must vote at most once per term, however many vote requests (RequestVote) it gets. A leader must have the
 ///   votes of a majority in its term, including its own vote, so a term has at most one leader.
-/// - If a leader reaches the others again after a newer leader was elected, it must step down within
+/// - If a leader can reach all the others again after a newer leader was elected, it must step down within
 ///   [`STEP_DOWN_MS`] ms.
 ///
 /// # Stage 2: Copy a log

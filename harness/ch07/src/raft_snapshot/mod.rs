@@ -235,6 +235,7 @@ fn transfer(_: &Searches) -> Table<OnTop> {
             .scripted("snapshots_in_vain", runs(2), transfers::snapshots_in_vain)
             .extremes(&scenarios::any_faults(), Counts::USUAL)
             .triggered(&scenarios::any_faults(), TRIGGERED_RUNS, Schedules::Own)
+            .outages_until_timers(&scenarios::any_faults(), 6, Schedules::Own)
             .clock_resets(&scenarios::any_faults(), 4, Schedules::Own)
             .restarts(&scenarios::any_faults(), RESTART_RUNS, Schedules::Own)
             .late_duplicates(&scenarios::any_faults(), 8, Schedules::Own),

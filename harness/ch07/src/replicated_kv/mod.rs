@@ -173,6 +173,7 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
                 .extremes(&scenarios::any_faults(), Counts::USUAL)
             .testing(ANSWERED)
                 .triggered(&scenarios::few_requests(), TRIGGERED_RUNS, Schedules::Any(scenarios::recovery_ms))
+                .outages_until_timers(&scenarios::few_requests(), 6, Schedules::Any(scenarios::recovery_ms))
                 .restarts(&scenarios::few_requests(), RESTART_RUNS, Schedules::Any(scenarios::recovery_ms))
                 .late_duplicates(&scenarios::few_requests(), 8, Schedules::Any(scenarios::recovery_ms)),
 

@@ -109,6 +109,9 @@ pub const MAX_KEY_BYTES: usize = 4_500;
 ///    bits. With fewer bits they can, and every promise must still hold.
 /// 4. **Your choice.** It is up to you which member gets which key. With a different fleet, the order of a key's
 ///    replicas may differ, as far as stage 4 allows. The same keys in a different order may be assigned differently.
+/// 5. **Luck.** With any hash function, a share is unfair in a few fleets. So the checks measure the standard deviation
+///    of the shares in many fleets of 42 equal members with [`MAX_KEYS`] keys. If it is above 13.7 % of a fair share,
+///    they go on until one of these fleets is unfair. A ring with 100 points for each unit of weight stays below that.
 pub trait Placement: Send + Sync + 'static {
     /// A placement without members.
     fn new() -> Self

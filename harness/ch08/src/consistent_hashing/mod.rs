@@ -92,7 +92,9 @@ fn table(make: Make) -> Vec<ValueCheck> {
             .scripted("padded_keys", runs(10), listed(fleets::padded_keys))
             .scripted("hex_keys", runs(1), |_| Just(fleets::named(2, Names::Hex)))
             .scripted("leading_number", runs(1), |_| Just(fleets::named(2, Names::Leading)))
-            .scripted("twenty_members", runs(1), fleets::twenty),
+            .scripted("twenty_members", runs(1), fleets::twenty)
+            .scripted("keys_like_points", runs(16), listed(fleets::keys_like_points))
+            .scripted("most_judged", runs(1), fleets::most_judged),
 
         promise(WEIGHTS, make, shares::is_even, &[JUDGED, PLACED])
             .scripted("chosen_weights", runs(6), listed(fleets::chosen_weights)),

@@ -183,6 +183,7 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
                 // After its last fault, a run goes on for the latest news, the deadline of the recovery, and as long
                 // again as a margin.
                 .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS))
+                .outages_until_timers(&scenarios::allowed(), 6, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS))
                 .restarts(&scenarios::allowed(), 3, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS))
                 .late_duplicates(&scenarios::allowed(), 8, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS)),
     ]

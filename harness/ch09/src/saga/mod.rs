@@ -138,6 +138,7 @@ fn table(nodes: Nodes<Agency>) -> Table<Agency> {
             // These four, and `steady_stream` below, add scenarios that all exercises share. The numbers count runs.
             .extremes(&scenarios::allowed(), Counts::USUAL)
             .triggered(&scenarios::allowed(), 200, Schedules::Own)
+            .outages_until_timers(&scenarios::allowed(), 12, Schedules::Own)
             .clock_resets(&scenarios::allowed(), 8, Schedules::Own)
             .restarts(&scenarios::allowed(), 6, Schedules::Own)
             .late_duplicates(&scenarios::allowed(), 16, Schedules::Own)

@@ -179,6 +179,7 @@ fn table(nodes: Nodes<Store>) -> Table<Store> {
                 // Scenarios that all exercises share. The numbers count runs.
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 52, Schedules::Own)
+                .outages_until_timers(&scenarios::allowed(), 6, Schedules::Own)
                 .restarts(&scenarios::allowed(), 3, Schedules::Own)
                 .late_duplicates(&scenarios::allowed(), 8, Schedules::Own)
                 .steady_stream(scenarios::ordinary::STREAM, 2)

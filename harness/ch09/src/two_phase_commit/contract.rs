@@ -43,6 +43,9 @@ pub const SETTLED_BYTES: usize = 512;
 /// How many more bytes a settled disk may hold for every account there that was in a committed transfer.
 pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 
+/// How many bytes a settled disk may grow by between the 100th transfer and the 1,000th, if they use the same accounts.
+pub const SETTLED_GROWTH_BYTES: usize = 100;
+
 // ANCHOR: coordinator
 /// The coordinator of a bank, on `n1`. All other nodes are branches. A transfer must happen at all the branches
 /// involved, or at none of them. Each stage's promises must also hold in all later stages.
@@ -97,10 +100,12 @@ pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 /// - **Disks become small again.** [`SETTLE_MS`] after the last fault is over and the last answer was due, each node's
 ///   disk must hold at most [`SETTLED_RECORDS`] log records and [`SETTLED_BYTES`] bytes. It may hold
 ///   [`SETTLED_BYTES_AN_ACCOUNT`] more bytes for each account.
+/// - **Finished transfers are deleted.** A settled disk must not grow with their number, however compactly it stores
+///   them.
 /// - No message, and no duplicate of it, is in flight for longer than [`MESSAGE_LIFE_MS`].
 /// - Cleaning up must not break any promise, even if a crash interrupts it or tears a record.
-/// - **Every promise holds at the limits.** A run has up to 300 transfers. An outage may last a minute. Each node
-///   crashes up to [`MAX_CRASHES`] times.
+/// - **Every promise holds at the limits.** A run has up to 300 transfers, or 1,000 without faults. An outage may last
+///   a minute. Each node crashes up to [`MAX_CRASHES`] times.
 ///
 /// # Fine print
 ///
@@ -119,10 +124,13 @@ pub const SETTLED_BYTES_AN_ACCOUNT: usize = 32;
 ///    balance fits an `i64`. Two transfers may be identical, and each posting has its own account number.
 /// 7. **Sizes.** A bank has 2 to [`MAX_BRANCHES`] branches, and a branch has up to three frozen accounts. Two clients
 ///    ask for up to 150 transfers a second, and up to 70 at the same instant. They don't wait for answers. A run has up
-///    to 600 postings.
+///    to 600 postings, or 2,000 without faults.
 /// 8. **Time.** Clocks are correct. Outages end within the first [`LAST_HEAL_MS`] of a run, and all requests are made
 ///    within the first [`LAST_REQUEST_MS`].
 /// 9. **Events.** A run may have up to 1,000,000 events: messages and requests that arrive, and timers that fire.
+/// 10. **Growth.** Settled disks are measured several times within the first 100 transfers on an account, and again
+///     after more than 900. The smallest of the later sizes may exceed the largest of the earlier ones by at most
+///     [`SETTLED_GROWTH_BYTES`] bytes.
 pub trait CommitCoordinator: Process<Config = (), Input = Transfer, Output = Answer> {}
 // ANCHOR_END: coordinator
 

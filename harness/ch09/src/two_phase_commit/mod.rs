@@ -44,7 +44,7 @@ use world::{Banking, BranchView};
 pub use contract::{
     ANSWER_MS, Answer, Branch, CommitCoordinator, CommitParticipant, LAST_HEAL_MS, LAST_REQUEST_MS, MAX_BRANCHES,
     MAX_CRASHES, MESSAGE_LIFE_MS, Outcome, Posting, SETTLE_MS, SETTLED_BYTES, SETTLED_BYTES_AN_ACCOUNT,
-    SETTLED_RECORDS, Transfer,
+    SETTLED_GROWTH_BYTES, SETTLED_RECORDS, Transfer,
 };
 
 harness::node_exercise! {
@@ -158,7 +158,9 @@ fn table(nodes: Nodes<Banking>) -> Table<Banking> {
             .random("new_lives", runs(1), at_a_branch(|draw, _| restarts::new_lives(draw)))
             .scripted("replayed", runs(1), at_a_branch(|draw, _| replayed(draw, Restarts::Coordinator)))
             .random("short_contacts", runs(2), at_a_branch(|draw, _| leftovers::short_contacts(draw)))
-            .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| ANSWER_MS + SETTLE_MS)),
+            .extreme("few_and_many", 1, |_, _| clean_up::few_and_many())
+            .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| ANSWER_MS + SETTLE_MS))
+            .outages_until_timers(&scenarios::allowed(), 12, Schedules::Any(|_| ANSWER_MS + SETTLE_MS)),
 
         promise(NEW_TRANSFER, rules::later_ones_commit, &[AFTER_CRASH])
             .scripted("echoes", runs(0), leftovers::echoes)
@@ -180,6 +182,7 @@ fn table(nodes: Nodes<Banking>) -> Table<Banking> {
             .search("one_transfer", exhaustive(nodes, small::one_transfer, atomicity))
             .extremes(&scenarios::allowed(), Counts::USUAL)
             .triggered(&scenarios::allowed(), 180, Schedules::Any(|_| ANSWER_MS + SETTLE_MS))
+            .outages_until_timers(&scenarios::allowed(), 12, Schedules::Any(|_| ANSWER_MS + SETTLE_MS))
             .restarts(&scenarios::allowed(), 6, Schedules::Any(|_| ANSWER_MS + SETTLE_MS))
             .late_duplicates(&scenarios::allowed(), 32, Schedules::Any(|_| ANSWER_MS + SETTLE_MS)),
 
@@ -187,6 +190,7 @@ fn table(nodes: Nodes<Banking>) -> Table<Banking> {
             .scripted("decision_lost", runs(2), first_steps::decision_lost)
             .scripted("slow_vote", runs(5), first_steps::slow_vote)
             .random("short_faults", runs(12), first_steps::short_faults)
+            .requests_before_timers(scenarios::ordinary::REQUESTS, 6)
             .testing(COMMIT)
                 .search("after_partitions",
                     exhaustive(nodes, || small::with_final_transfer(small::partitions()), second_commits))

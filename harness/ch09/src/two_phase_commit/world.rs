@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Act, Aimed, Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
 use harness::short_run::Stages;
 use harness::simulation::n;
 use harness::{Either, NodeId};
@@ -155,7 +155,10 @@ impl Workload for Banking {
 
     fn configs(schedule: &Schedule<Banking>) -> Vec<Either<(), Branch>> {
         let is_refused = |Ask(transfer): &Ask| transfer.postings.iter().any(Posting::is_refused);
-        let are_frozen = |entry: &Entry<Ask>| matches!(entry, Entry::Ask { ask, .. } if is_refused(ask));
+        let are_frozen = |entry: &Entry<Ask>| match entry {
+            Entry::Ask { ask, .. } | Entry::Aimed(Aimed { act: Act::Ask { ask, .. }, .. }) => is_refused(ask),
+            Entry::Aimed(_) | Entry::Fault(_) => false,
+        };
         configs(schedule.setup.nodes, schedule.entries.iter().any(are_frozen))
     }
 

@@ -216,6 +216,7 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
                 .search("recovery", exhaustive(nodes, searches::recovery, Answered::default))
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 28, Schedules::Own)
+                .outages_until_timers(&scenarios::allowed(), 3, Schedules::Own)
                 .restarts(&scenarios::allowed(), 1, Schedules::Own)
                 .in_turn(&scenarios::allowed(), 1, scenarios::ordinary::one_transaction)
                 .second_key(scenarios::ordinary::REQUESTS, 1)

@@ -20,6 +20,16 @@ pub const REQUESTS: Requests<Bank> = Requests {
     schedule: deposits,
 };
 
+/// One client gets as many further requests as it may while its first one is open.
+pub const WITH_THE_WIDEST_WINDOW: Requests<Bank> = Requests {
+    load: Load { nodes: &[1], from_ms: 1, until_ms: 5_000, max_requests: MAX_WINDOW as u64, deadline_ms: PATIENCE_MS },
+    schedule: |draw, clients, turns| {
+        let mut schedule = deposits(draw, clients, turns);
+        schedule.setup.extra = MAX_WINDOW;
+        schedule
+    },
+};
+
 /// A request reaches the server as a message. So its copy is a duplicate of the client's message with the same number,
 /// which is that request if the client sends nothing else.
 fn deposits(draw: &mut Draw, clients: usize, turns: &[Turn]) -> Schedule {

@@ -15,5 +15,5 @@ mod titles;
 
 pub use costs::{falls_silent, keeps_bounds, reaches_all};
 pub use history::REACHED;
-pub use repair::{DEADLINE, repaired, repaired_in_a_play};
+pub use repair::{CLOSE_CALL, DEADLINE, repaired, repaired_in_a_play};
 pub use safety::once;

@@ -21,9 +21,14 @@ use super::safety::is_safe;
 use super::titles;
 use crate::a_few;
 
+/// The evidence that the code is slow enough for luck to matter.
+pub const CLOSE_CALL: &str = "a value is still spreading when two thirds of the time for a repair are over";
+
 /// Whether every node has every value in time after the last fault.
 pub fn repaired(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(history, evidence);
+    let late = history.since(last_fault_ms(history) + 2 * REPAIR_MS / 3);
+    evidence.count_many(CLOSE_CALL, late.iter().any(|it| matches!(it.fact, Fact::Told(Answer::Delivered(_)))).into());
     history.check_message_limit()?;
     nothing_is_missing(history)?;
     is_safe(history)

@@ -18,4 +18,5 @@ pub mod parts;
 pub mod permanent_crash;
 pub mod random;
 pub mod separation;
+pub mod slow_spread;
 pub mod small;

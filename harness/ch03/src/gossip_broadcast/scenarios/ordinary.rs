@@ -32,14 +32,20 @@ pub fn one_value(draw: &mut Draw) -> Schedule {
 /// are sent only when the values stop coming.
 pub const REQUESTS: Requests<Gossiping> = Requests {
     load: Load { nodes: &[3], from_ms: 1, until_ms: 2_401, max_requests: MAX_VALUES, deadline_ms: 2_000 },
-    schedule: values,
+    schedule: |draw, nodes, turns| values(draw, nodes, turns, aim(draw).reach_ms()),
 };
 
-/// Broadcasts a new value in each turn, which is a node and a time.
-fn values(draw: &mut Draw, nodes: usize, turns: &[Turn]) -> Schedule {
+/// Values that keep coming for longer than a repair may take.
+pub const DURING_A_REPAIR: Requests<Gossiping> = Requests {
+    load: Load { nodes: &[2, 3], from_ms: 1, until_ms: 7_000, max_requests: 100, deadline_ms: REPAIR_MS },
+    schedule: |draw, nodes, turns| values(draw, nodes, turns, REPAIR_MS),
+};
+
+/// Broadcasts a new value in each turn, which is a node and a time. The nodes are read this long after the last one.
+fn values(draw: &mut Draw, nodes: usize, turns: &[Turn], quiet_period_ms: u64) -> Schedule {
     let mut timeline = Timeline::new(nodes, aim(draw));
     for turn in turns {
         timeline.at_ms(turn.at_ms).ask(turn.node, Ask::Broadcast(turn.nth));
     }
-    end_with_reads(timeline, turns[turns.len() - 1].at_ms, aim(draw).reach_ms())
+    end_with_reads(timeline, turns[turns.len() - 1].at_ms, quiet_period_ms)
 }

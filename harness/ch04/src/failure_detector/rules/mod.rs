@@ -45,7 +45,6 @@ pub fn every_promise(history: &History, evidence: &mut Evidence) -> Verdict {
     not_itself(&timeline)?;
     slow_is_not_dead(&timeline)?;
     crashes_are_noticed(&timeline)?;
-    // For larger clusters, the contract has only the promises of stage 1.
     if history.run.nodes <= MAX_SMALL_CLUSTER {
         for (earlier, episode) in timeline.episodes().iter().enumerate() {
             let cite =
@@ -53,6 +52,8 @@ pub fn every_promise(history: &History, evidence: &mut Evidence) -> Verdict {
             trust_returns(&timeline, episode).map_err(cite)?;
         }
         timeline.faults().try_for_each(|fault_ms| suspicions_settle(&timeline, fault_ms.end))?;
+    } else {
+        mistakes_are_short_in_the_end(&timeline)?;
     }
     messages_are_few(&timeline)
 }
@@ -125,6 +126,20 @@ fn slow_is_not_dead(timeline: &Timeline<'_>) -> Verdict {
          fast"
     );
     Err(timeline.false_suspicion_violation(SHORT_MISTAKES, wrong, wrong.from_ms.max(START_MS) + SLIP_MS, expected))
+}
+
+/// In a large cluster, no live node is suspected for long once the last crash is [`SETTLE_MS`] ago.
+fn mistakes_are_short_in_the_end(timeline: &Timeline<'_>) -> Verdict {
+    let Some(last) = timeline.absences.last() else { return Ok(()) };
+    let settled_ms = last.from_ms + SETTLE_MS;
+    let due_ms = |it: &Suspicion<'_>| it.from_ms.max(settled_ms) + SLIP_MS;
+    let is_wrong = |it: &&Suspicion<'_>| it.until_ms > due_ms(it) && !timeline.is_down(it.of, settled_ms);
+    let Some(wrong) = timeline.of_others().find(is_wrong) else { return Ok(()) };
+    let expected = format!(
+        "from {settled_ms} ms on, which is {SETTLE_MS} ms after the last crash, no live node is suspected for longer \
+         than {SLIP_MS} ms"
+    );
+    Err(timeline.false_suspicion_violation(SHORT_MISTAKES, wrong, due_ms(wrong), expected))
 }
 
 /// After an episode, the nodes that it affected are trusted again in time, until the next fault begins.

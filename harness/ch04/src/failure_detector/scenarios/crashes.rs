@@ -7,17 +7,18 @@ use std::ops::RangeInclusive;
 
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::simulation::ClusterBuilder;
+use harness::simulation::{ClusterBuilder, Timeline};
 use rand::RngExt;
 use sim::Pick;
+use sim::wait::Wait;
 
 use super::super::contract::{DETECT_MS, SETTLE_MS, START_MS};
-use super::super::world::{Detection, Extra, MAX_NODES, MAX_SMALL_CLUSTER};
+use super::super::world::{ALL_BOOTED_MS, Detection, Extra, MAX_NODES, MAX_SMALL_CLUSTER};
 use super::parts::{ANY_LENGTH, NEAR_FIRST_TIMEOUT, PAST_FIRST_TIMEOUT, TIME_TO_DETECT};
 use super::recipe::Lengths::*;
 use super::recipe::Pace::*;
 use super::recipe::Target::*;
-use super::recipe::{ALL_BOOTED_MS, WARM_UP_MS};
+use super::recipe::WARM_UP_MS;
 use super::recipe::{Lengths, Part, Recipe, Schedule, crash_episode, crash_then_wait, no_fault_for};
 
 /// The last crash of a run, and the time to notice it.
@@ -25,6 +26,9 @@ const LAST_CRASH: Part = crash_then_wait(AnyNode, TIME_TO_DETECT);
 
 /// The largest cluster of the scenarios that need only a few more nodes than a small cluster has.
 const MAX_MEDIUM_CLUSTER: usize = 12;
+
+/// The rule looks at the suspicions from the deadline on, so a run has to last a little longer.
+const AFTER_DEADLINE_MS: u64 = 500;
 
 // The crash comes after about two seconds. With these waits after it, a run covers whole windows of the message limit.
 const REST_OF_ONE_WINDOW: Lengths = ExactlyMs(8_000);
@@ -126,8 +130,6 @@ pub fn special_pair(draw: &mut Draw) -> Schedule {
 /// rounds, and a node that takes the late last heartbeat of a crashed node for a sign that its timeout is too short.
 pub fn staggered_boots(draw: &mut Draw) -> Schedule {
     const SLOT_MS: u64 = 400;
-    /// The rule looks at the suspicions from the deadline on, so the run has to last a little longer.
-    const AFTER_DEADLINE_MS: u64 = 500;
     let slots_ms: Vec<u64> = (WARM_UP_MS..START_MS).step_by(SLOT_MS as usize).collect();
     let crash_ms = draw.case(&slots_ms) + draw.random.random_range(0..SLOT_MS);
     let neighbour = draw.random.pick(&[MAX_NODES - 2, 0]);
@@ -136,6 +138,38 @@ pub fn staggered_boots(draw: &mut Draw) -> Schedule {
     cluster.timeline.at_ms(crash_ms).crash(NodeId::new(MAX_NODES - 1));
     cluster.timeline.at_ms(crash_ms).crash(NodeId::new(neighbour));
     cluster.end_on_any_network(crash_ms + DETECT_MS + AFTER_DEADLINE_MS)
+}
+
+/// The first node crashes right after its boot, and others boot as late as they may. This finds a timeout that would be
+/// short enough if it began with the crash, but begins with the watcher's boot.
+pub fn before_the_last_boot(draw: &mut Draw, sizes: &[usize]) -> Schedule {
+    let settings = Extra { apart_ms: ALL_BOOTED_MS, is_calm: false };
+    let mut timeline = Timeline::<Detection>::new(draw.case(sizes), settings);
+    timeline.at_ms(1).crash(NodeId::new(0));
+    timeline.end_at_ms(DETECT_MS + AFTER_DEADLINE_MS)
+}
+
+/// The nodes boot at scattered times, so their timers are out of step. One crashes just after it has sent a message or
+/// set a timer. This finds a timeout and an interval between two looks at it that are too long together.
+pub fn after_a_heartbeat(draw: &mut Draw, waits_in: &dyn Fn(&Schedule) -> Vec<Wait>, sizes: &[usize]) -> Schedule {
+    let count = draw.case(sizes);
+    let apart_ms = draw.random.random_range(ALL_BOOTED_MS / count as u64..=ALL_BOOTED_MS);
+    let victim = NodeId::new(draw.random.random_range(0..count));
+    let by_ms = draw.random.random_range(WARM_UP_MS..START_MS);
+    let booted = || Timeline::<Detection>::new(count, Extra { apart_ms, is_calm: false });
+    let waits = waits_in(&booted().end_at_ms(by_ms));
+    let last_ms = waits.iter().filter(|wait| wait.node == victim).map(|wait| wait.from_ms).max();
+    let crash_ms = last_ms.map_or(by_ms, |at_ms| at_ms + 1);
+    let mut timeline = booted();
+    timeline.at_ms(crash_ms).crash(victim);
+    timeline.end_at_ms(crash_ms + DETECT_MS + AFTER_DEADLINE_MS)
+}
+
+/// The nodes of the largest cluster boot at scattered times, and nothing goes wrong. This finds gossip that is in time
+/// only if the nodes boot in their order.
+pub fn scattered_boots(draw: &mut Draw) -> Schedule {
+    let apart_ms = draw.random.random_range(ALL_BOOTED_MS / 10..=ALL_BOOTED_MS);
+    Timeline::<Detection>::new(MAX_NODES, Extra { apart_ms, is_calm: false }).end_at_ms(2 * START_MS)
 }
 
 /// One node crashes in a cluster of such a size, and the run goes on for this long.

@@ -16,7 +16,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::super::contract::{DETECT_MS, LEARN_MS, SETTLE_MS, SLOW_MS, STILL_MS, TRUST_MS};
-use super::super::world::{Detection, Extra, MAX_MESSAGE_MS, MAX_SMALL_CLUSTER, NEVER};
+use super::super::world::{ALL_BOOTED_MS, Detection, Extra, MAX_MESSAGE_MS, MAX_SMALL_CLUSTER, NEVER};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Detection>;
@@ -182,7 +182,6 @@ fn max_run_ms(nodes: usize, episodes: &[Episode]) -> u64 {
 }
 
 // Limits that the contract states.
-pub const ALL_BOOTED_MS: u64 = 500;
 const MAX_LATENCY_MS: u64 = 10;
 const MIN_STUTTER_PAUSE_MS: u64 = 4_000;
 const STUTTER_RUNNING_MS: u64 = 500;

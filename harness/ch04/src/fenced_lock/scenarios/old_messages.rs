@@ -67,6 +67,38 @@ pub fn stale_renewals(draw: &mut Draw) -> Schedule {
     Setup { clients: 1, heal_ms: 7_000, end_ms: 7_000 }.schedule(entries).with_latency_ms(MAX_LATENCY_MS)
 }
 
+/// A client waits for the lock. Its first request arrives again when most of a lease has passed, just after the holder's
+/// release. This finds a client that accepts a grant for that old request, with no time left to renew it.
+pub fn stale_request_of_a_waiter(draw: &mut Draw) -> Schedule {
+    // A service may wait for a lease after its first boot.
+    const WAITS_FROM_MS: u64 = 2 * LEASE_MS;
+    // A client takes a margin off its lease, so the end of that lies anywhere in the last quarter.
+    let left_ms = 25 * draw.case(&Vec::from_iter(1..=10)) + draw.random.random_range(0..MAX_LATENCY_MS);
+    let after_ms = LEASE_MS - left_ms;
+    let end_ms = WAITS_FROM_MS + 3 * LEASE_MS;
+    let entries = [
+        hold(client(1), START_MS..WAITS_FROM_MS + after_ms - 1),
+        acquire(client(2), WAITS_FROM_MS),
+        fault(at(0).duplicate(message(client(2), service(), 1), after_ms)),
+    ];
+    Setup { clients: 2, heal_ms: end_ms, end_ms }.schedule(entries).with_latency_ms(MAX_LATENCY_MS)
+}
+
+/// A holder restarts within its lease, and asks again when its wall clock shows the same time as at its first request.
+/// This finds a request that is named after the wall clock, so that the service grants the same token again.
+pub fn same_wall_clock_again(draw: &mut Draw) -> Schedule {
+    const FIRST_MS: u64 = 2 * LEASE_MS;
+    let later_ms = draw.random.random_range(LEASE_MS / 4..LEASE_MS / 2);
+    let end_ms = FIRST_MS + later_ms + TIME_TO_GRANT_MS;
+    let entries = [
+        acquire(client(1), FIRST_MS),
+        fault(at(FIRST_MS + later_ms - 10).crash_for(client(1), 5)),
+        fault(at(FIRST_MS + later_ms - 8).jump_clock(client(1), -(later_ms as i64))),
+        acquire(client(1), FIRST_MS + later_ms),
+    ];
+    Setup { clients: 1, heal_ms: end_ms, end_ms }.schedule(entries)
+}
+
 /// Duplicates from a client's first acquisition arrive 256 acquisitions later. This finds messages that are matched by
 /// a number of one byte.
 pub fn wrap_around() -> Schedule {

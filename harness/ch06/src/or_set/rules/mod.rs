@@ -1,12 +1,14 @@
 //! The rules that check the history of a run of nodes that keep an observed-remove set.
 //!
 //! - `certainty` works out which elements a node must and must not show, given the clients' requests.
+//! - `growth` compares the sizes of messages after few and after many removals.
 //! - `ledger` does the same for a random walk, in which every delivery is known.
 //! - `laws` has the rules for the data type alone.
 //!
 //! The term *done* is defined in `ch06/src/lib.rs`.
 
 mod certainty;
+mod growth;
 pub mod laws;
 pub mod ledger;
 
@@ -15,7 +17,7 @@ use std::collections::BTreeSet;
 use explore::{Evidence, Verdict, Violation};
 use harness::NodeId;
 use harness::play::Deadline;
-use harness::processes::{self, Fact};
+use harness::processes::{self, Fact, Workload};
 use render::explain::plural;
 use sim::Fault;
 
@@ -27,6 +29,7 @@ use crate::replicas::promises::{
     lost_in_a_crash,
 };
 use certainty::{Certainty, Past};
+use growth::idle_messages_do_not_grow;
 
 type History = processes::History<Listing>;
 /// The changes and reads of a history.
@@ -248,9 +251,9 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
         return Ok(());
     };
     let certainty = Certainty::in_the_end(&past);
+    // A node that was not read may hold every element that is not certainly gone.
+    let possible = || elements(&past).filter(|element| certainty.must_be_gone(element).is_none()).count();
     for (node, &bytes) in (0..).map(NodeId::new).zip(&history.written) {
-        // A node that was not read may hold every element that is not certainly gone.
-        let possible = || elements(&past).filter(|element| certainty.must_be_gone(element).is_none()).count();
         let read = operations.last_reads.iter().rfind(|read| read.node == node);
         let elements = read.map_or_else(possible, |read| read.value.0.len());
         let allowed = run.nodes * DISK_PER_NODE_BYTES + elements * DISK_PER_ELEMENT_BYTES;
@@ -274,6 +277,9 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
             let violation = cite_bytes_if_close(violation, bytes, allowed);
             return Err(history.missing(violation, node, "its disk holds too much"));
         }
+    }
+    if Listing::weighs_messages(run) {
+        idle_messages_do_not_grow(history, run.nodes * DISK_PER_NODE_BYTES + possible() * DISK_PER_ELEMENT_BYTES)?;
     }
     // The allowed space depends on the set that a node shows, and losing elements is no way to save space.
     CorrectSets::in_the_end(&past, &operations.last_reads)

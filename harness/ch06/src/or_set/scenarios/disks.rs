@@ -32,6 +32,18 @@ pub fn visits(draw: &mut Draw) -> Schedule {
     into_a_partition(draw, ADD_THEN_REMOVE, Repeat::burst(350)).heal_and_read(BUSY_MS, READS)
 }
 
+/// A few guests come and go, and later hundreds. One guest stays, and the nodes are idle after both series. Finds
+/// tombstones that are kept off the disk, and are still in every message.
+pub fn few_and_many_visits() -> Schedule {
+    const NODES: usize = 2;
+    const IDLE_MS: u64 = 3 * CONVERGED_MS;
+    let mut schedule = ReplicaRun::with_nodes(NODES);
+    schedule.at_ms(10).change(n(2), Change::add("cleo"));
+    schedule.at_ms(10).repeat(n(1), ADD_THEN_REMOVE, Repeat::burst(20));
+    schedule.at_ms(IDLE_MS).repeat(n(1), ADD_THEN_REMOVE, Repeat::burst(600));
+    Schedule { setup: Run::of(NODES, IDLE_MS + BUSY_MS, 2 * IDLE_MS + BUSY_MS), entries: schedule.into_entries() }
+}
+
 /// All nodes make these changes, and a partition begins meanwhile. One more guest is added and stays.
 fn into_a_partition(draw: &mut Draw, changes: Ask<Change>, repeat: Repeat) -> ReplicaRun<Change> {
     let mut schedule = ReplicaRun::with_nodes(draw.random.random_range(2..=3));

@@ -10,8 +10,8 @@ use sim::{Fault, Span, When};
 use super::super::contract::{DECISION_MS, MESSAGE_MS};
 use super::{
     ACCEPTANCES_SENT_MS, ATTEMPT_MS, Entries, HOP_MS, LAST_MS, PROMISES_SENT_MS, RESTART_CYCLE_MS, SILENCE_MS,
-    START_MS, Schedule, fill_disks, pause_with_short_backlog, random_cluster, schedule, shortened, with_fixed_latency,
-    with_max_latency, with_values,
+    START_MS, Schedule, fill_disks, pause_with_short_backlog, random_cluster, rotated_nodes, schedule, shortened,
+    with_fixed_latency, with_max_latency, with_values,
 };
 
 /// The time at which a proposer restarts that is down only briefly.
@@ -82,6 +82,44 @@ fn echo(draw: &mut Draw, late: Late, restarts: u64, back_ms: u64) -> Schedule {
         .chain([(START_MS, proposer), (50, nodes[1])]);
     entries.extend(with_values(requests.collect(), &mut draw.random));
     shortened(with_fixed_latency(nodes.len(), last_ms + 1, entries))
+}
+
+/// A proposer is refused, tries again with a higher ballot, and crashes before one of its syncs. After its restart it is
+/// refused once more, and a rival gets a value chosen with its help. Then the promise for the ballot from before the crash
+/// arrives.
+///
+/// It looks for a ballot that is sent before it is on the disk, so that the proposer comes back to it after a restart.
+pub fn forgotten_ballot(draw: &mut Draw) -> Schedule {
+    const ASKED_MS: u64 = 40;
+    /// The proposer is paused until then, so its second attempt is overdue whatever its timeout is.
+    const RETRY_MS: u64 = ASKED_MS + DECISION_MS;
+    const ASKED_AGAIN_MS: u64 = RETRY_MS + 2 * HOP_MS;
+    const RIVAL_ASKED_MS: u64 = ASKED_AGAIN_MS + 3 * HOP_MS;
+    const ARRIVAL_MS: u64 = RIVAL_ASKED_MS + ATTEMPT_MS;
+    const HEAL_MS: u64 = ARRIVAL_MS + ATTEMPT_MS;
+    let [proposer, witness, rival] = rotated_nodes(draw);
+    // The first attempt takes one sync or two, and a design may have another at its boot.
+    let sync = [2, 3, 4][draw.index as usize / 3 % 3];
+    let mut entries: Entries = vec![
+        at(0).isolate_for(witness, ASKED_MS),
+        at(0).isolate_for(rival, RIVAL_ASKED_MS),
+        at(0).cut_link_for(witness, rival, HEAL_MS),
+        at(ASKED_MS + 1).pause_for(proposer, RETRY_MS - ASKED_MS - 1),
+        at(0).crash_when(proposer, When::BeforeSync(sync), Some(1)),
+        at(RETRY_MS).delay_link_for(witness, proposer, ARRIVAL_MS - RETRY_MS - 2 * HOP_MS, PROMISES_SENT_MS),
+        // The proposer does not hear of the decision.
+        at(RIVAL_ASKED_MS + ACCEPTANCES_SENT_MS).isolate_for(rival, HEAL_MS - RIVAL_ASKED_MS - ACCEPTANCES_SENT_MS),
+    ];
+    let mut requests = vec![(ASKED_MS, proposer), (ASKED_AGAIN_MS, proposer), (RIVAL_ASKED_MS, rival)];
+    // Alone, the others use up ballots. So the rival's next one lies between the two of the restarted proposer.
+    for (node, ballots) in [(witness, 5), (rival, 2)] {
+        for at_ms in (0..ballots).map(|nth| START_MS + RESTART_CYCLE_MS * nth) {
+            requests.push((at_ms, node));
+            entries.push(at(at_ms + 1).crash_for(node, 1));
+        }
+    }
+    entries.extend(with_values(requests, &mut draw.random));
+    shortened(with_fixed_latency(3, HEAL_MS, entries))
 }
 
 /// The way in which a proposer is made to begin its second attempt at a known time.

@@ -14,7 +14,7 @@ pub(crate) mod reigns;
 use explore::{Evidence, Verdict, Violation};
 use harness::play::Deadline;
 use harness::processes::{Fact, History};
-use sim::{Fault, Lane};
+use sim::{Fault, Lane, NodeId};
 
 use self::invariants::{Invariant, Invariants, judge_run};
 use self::judges::{
@@ -100,8 +100,24 @@ fn stays(history: &History<Consensus>, first: &Reign, from_ms: u64) -> Verdict {
     judges::stays(history, first, from_ms).map_err(|violation| cite_excuses(history, violation))
 }
 
-/// A leader is elected in time, and stays.
+/// The evidence that only the luck of their first draw may keep nodes from splitting the vote forever.
+pub const FIXED_TIMEOUT: &str = "a node that hears nothing starts its elections at equal intervals";
+
+/// Whether a node has sent its first requests for votes at equal intervals.
+fn has_a_fixed_timeout(history: &History<Consensus>, node: NodeId) -> bool {
+    const ELECTIONS: usize = 4;
+    let mut times_us = Vec::from_iter(history.sends.iter().filter(|it| it.from == node).map(|it| it.at_us));
+    times_us.dedup();
+    let intervals_us = Vec::from_iter(times_us.windows(2).take(ELECTIONS).map(|pair| pair[1] - pair[0]));
+    intervals_us.len() == ELECTIONS && intervals_us.iter().all(|us| *us == intervals_us[0])
+}
+
+/// A leader is elected in time, and stays. If messages are lost at first, the time counts from the end of that loss.
 pub fn leads_and_stays(history: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+    if let Some(Fault::Lossy { span, .. }) = history.faults.iter().find(|it| matches!(it, Fault::Lossy { .. })) {
+        evidence.count_many(FIXED_TIMEOUT, history.nodes().any(|node| has_a_fixed_timeout(history, node)).into());
+        return leads_in_time(history, &reigns(history), span.until_ms);
+    }
     let is_elected = || reigns(history).first().is_some_and(|first| first.from_ms <= ELECTION_MS);
     elected_and_stays(history, evidence).map_err(|it| if is_elected() { cite_excuses(history, it) } else { it })
 }

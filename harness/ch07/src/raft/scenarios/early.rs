@@ -39,6 +39,20 @@ pub fn one_never_starts(draw: &mut Draw) -> Schedule<Consensus> {
     cluster_of(3).run_until(ELECTION_MS + 500, vec![down])
 }
 
+/// One of three nodes is down from the start, so the other two need each other's votes. In the first runs, no message
+/// arrives at first, which shows whether the timeouts of a node vary.
+///
+/// It looks for a timeout that is drawn only once. Two nodes that draw the same one then split the vote forever.
+pub fn tie(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut entries = vec![at(0).crash(draw.case(&[n(1), n(2), n(3)]))];
+    let loss_ms = if draw.index < 3 { 2 * ELECTION_MS } else { 0 };
+    entries.extend((loss_ms > 0).then(|| at(0).lose_messages_for(100, loss_ms)));
+    let mut schedule = cluster_of(3).run_until(loss_ms + ELECTION_MS, entries);
+    // With the slowest messages, timeouts that differ a little collide for longest.
+    schedule.setup.latency_us.0 = schedule.setup.latency_us.1;
+    schedule
+}
+
 /// The leader crashes, and for a while no message arrives. So every node loses an election, and has to try again.
 ///
 /// It looks for a candidate that waits forever if it is not elected.

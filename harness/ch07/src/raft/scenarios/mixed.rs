@@ -66,6 +66,25 @@ pub fn rivals_boot_late(draw: &mut Draw) -> Schedule<Consensus> {
     cluster_of(5).run_until(3_600, entries)
 }
 
+/// A follower is down during the first election, so it has not voted. The request of a candidate that has lost reaches it
+/// long afterwards, while clients keep asking it.
+///
+/// It looks for a follower that takes the candidate for which it votes as the leader.
+pub fn late_vote_request(draw: &mut Draw) -> Schedule<Consensus> {
+    // The longest advised election timeout, by which the loser is a candidate of the first term.
+    const ELECTED_MS: u64 = 300;
+    const DELAY_MS: u64 = 1_500;
+    let order = shuffled(draw, 5);
+    let [follower, loser] = [order[0], order[1]];
+    let entries = vec![
+        at(0).crash_for(follower, ELECTED_MS),
+        at(0).partition_for(&[follower, loser], ELECTED_MS),
+        at(0).delay_link_for(loser, follower, DELAY_MS, ELECTED_MS),
+        clients_at(DELAY_MS + ELECTED_MS / 2).every_ms(10).submit_to(Who::Node(follower), 18),
+    ];
+    cluster_of(5).run_until(DELAY_MS + 2 * ELECTED_MS, entries)
+}
+
 /// A [`troublemaker`] comes back, and at first it hears nothing. So the leader learns of the later term from a request
 /// for a vote, not from an answer. The other follower is lost, so this leader has to win again.
 ///

@@ -15,7 +15,7 @@ use super::building_blocks::{
     largest_fleet, of_shapes,
 };
 use crate::consistent_hashing::contract::{FAIR_KEYS, MAX_KEYS, MAX_MEMBERS, MAX_WEIGHT};
-use crate::consistent_hashing::world::{ALIKE, Extra, FAMILY, Fleet, Keys, Load, MAX_PATHS, Names};
+use crate::consistent_hashing::world::{ALIKE, Extra, FAMILY, Fleet, Keys, Load, MAX_PATHS, MemberStyle, Names};
 
 fn load(fleet: Fleet, keys: Keys, extra: Extra) -> Load {
     Load { fleet, keys, extra }
@@ -82,6 +82,23 @@ pub fn padded_keys() -> Vec<Load> {
 /// Enough members to see a ring with too few points. They have so many keys that luck matters little.
 pub fn twenty(_: u64) -> Just<Load> {
     Just(load(equal_members(20), Keys::users(MAX_KEYS as u32), Extra::None))
+}
+
+/// The largest fleet whose shares are judged, so that one unlucky member is most likely. Finds a ring with too few points,
+/// with the same verdict for every seed.
+pub fn most_judged(_: u64) -> Just<Load> {
+    Just(load(equal_members((MAX_KEYS as u64 / FAIR_KEYS) as u32), Keys::users(MAX_KEYS as u32), Extra::ManyNames))
+}
+
+/// Keys that look like the names of a member's points. Finds code that hashes both in the same way, so that such keys lie
+/// on those points. With this weight, the member has more points than there are keys.
+pub fn keys_like_points() -> Vec<Load> {
+    let styles = [(MemberStyle::Number, "-:#_/., "), (MemberStyle::Display, "-:#_/"), (MemberStyle::Debug, "-:#")];
+    let names = styles.into_iter().flat_map(|(style, separators)| {
+        separators.chars().map(move |separator| Names::LikePoints { style, separator })
+    });
+    let keys = |names| Keys { names, ..Keys::users(3 * FAIR_KEYS as u32) };
+    names.map(|names| with_weights(&[(1, 4), (2, 4), (3, 4)], keys(names))).collect()
 }
 
 /// Members of equal weight. Each one that is judged is one more chance to see a ring with too few points.

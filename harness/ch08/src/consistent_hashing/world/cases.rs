@@ -25,7 +25,7 @@ impl Load {
     pub fn replicas(&self) -> usize {
         match self.extra {
             Extra::Replicas(count) => count,
-            Extra::None | Extra::SlackPercent(_) | Extra::FirstWeight(_) => 1,
+            Extra::None | Extra::SlackPercent(_) | Extra::FirstWeight(_) | Extra::ManyNames => 1,
         }
     }
 
@@ -54,13 +54,15 @@ pub enum Extra {
     SlackPercent(u32),
     /// All members join with this weight. Those that have another weight in the fleet then join again.
     FirstWeight(u32),
+    /// The fleet is tried under many names, until it is clear how evenly the keys spread.
+    ManyNames,
 }
 
 impl fmt::Display for Load {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{} and {}", self.fleet, self.keys)?;
         match self.extra {
-            Extra::None => Ok(()),
+            Extra::None | Extra::ManyNames => Ok(()),
             Extra::FirstWeight(weight) => {
                 let changed = members_in_words(&self.changed_from(weight));
                 write!(out, "; {changed} first joined with weight {weight}, and then again with the weight shown")

@@ -6,7 +6,7 @@ use std::fmt;
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 
-use crate::consistent_hashing::contract::MAX_KEY_BYTES;
+use crate::consistent_hashing::contract::{MAX_KEY_BYTES, Member};
 
 /// Keys that are numbered from `first` on, as keys often are.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -45,11 +45,24 @@ pub enum Names {
     Hex,
     /// `12:user@example.com`.
     Leading,
+    /// `1-12` or `n1:12`: the name of the first member and a number, as code may name that member's points.
+    LikePoints { style: MemberStyle, separator: char },
     /// `user:12,` and `user:13`, or if `early`, `user:12` and `,user:13`. Both lists give the same text when they are
     /// joined, with the separator or without it.
     Cut { separator: char, early: bool },
     /// First the empty text, then a name of the greatest length, then names that are easily taken for each other.
     Mixed,
+}
+
+/// How a member is written as text.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum MemberStyle {
+    /// `1`.
+    Number,
+    /// `n1`.
+    Display,
+    /// `Member(1)`.
+    Debug,
 }
 
 /// The common part of long names. It has characters that are special to some software, but not here.
@@ -145,6 +158,9 @@ impl Keys {
             }
             Names::Hex => format!("{number:032x}"),
             Names::Leading => format!("{number}:user@example.com"),
+            Names::LikePoints { style: MemberStyle::Number, separator } => format!("1{separator}{number}"),
+            Names::LikePoints { style: MemberStyle::Display, separator } => format!("{}{separator}{number}", Member(1)),
+            Names::LikePoints { style: MemberStyle::Debug, separator } => format!("{:?}{separator}{number}", Member(1)),
             Names::Cut { separator, early } => match (early, number % 2) {
                 (false, 0) => format!("{short}{separator}"),
                 (true, 1) => format!("{separator}{short}"),

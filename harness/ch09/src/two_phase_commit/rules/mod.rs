@@ -7,6 +7,7 @@
 
 mod balances;
 mod causes;
+pub mod growth;
 mod monitor;
 #[cfg(test)]
 mod tests;
@@ -264,6 +265,7 @@ pub fn logs_are_cut(history: &History, evidence: &mut Evidence) -> Verdict {
     let answers = history.answers().count();
     // A small disk proves something only after far more transfers than the records that it may hold.
     evidence.count_many(MANY_ANSWERS, (answers >= 50).into());
+    growth::disks_do_not_grow(history)?;
     for (node, (records, bytes)) in history.nodes().zip(&history.disks) {
         let accounts = changed_account_count(history, node);
         let max_bytes = SETTLED_BYTES + SETTLED_BYTES_AN_ACCOUNT * accounts;

@@ -23,4 +23,5 @@ pub const ANSWERED: &str = "Every transfer gets a response in time";
 pub const ALL_AGREE: &str = "A transfer is committed only if every branch has voted yes";
 pub const COMMIT_STAYS: &str = "What was added to a balance stays there";
 pub const BALANCES: &str = "A balance is the sum of the committed transfers";
+pub const NO_GROWTH: &str = "Finished transfers are deleted";
 pub const SMALL_DISKS: &str = "Disks become small again";

@@ -101,7 +101,7 @@ impl Bank {
             match entry {
                 Entry::Ask { at_ms, .. } => last_request_ms = last_request_ms.max(*at_ms),
                 Entry::Fault(fault) => faults.push(fault.clone()),
-                // Such an entry chooses its nodes during the run. No scenario of the bank has one.
+                // A scenario with a series of requests sets the end of its run itself.
                 Entry::Aimed(_) => {}
             }
         }

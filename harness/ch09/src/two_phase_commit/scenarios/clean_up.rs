@@ -16,8 +16,8 @@ use super::building_blocks::{
     block_to_branch, transfer, with_replay,
 };
 use super::values::with_extreme_amounts;
-use crate::two_phase_commit::contract::MESSAGE_LIFE_MS;
-use crate::two_phase_commit::world::coordinator;
+use crate::two_phase_commit::contract::{ANSWER_MS, MESSAGE_LIFE_MS, SETTLE_MS};
+use crate::two_phase_commit::world::{Ask, coordinator};
 
 /// A start for transfers at which the nodes have been up for longer than they get to settle.
 const LATE_START_MS: u64 = 10_000;
@@ -118,6 +118,27 @@ pub fn one_account(_: &mut Draw, branch: NodeId) -> Schedule {
     let mut entries: Vec<_> = (0..MAX_TRANSFERS).map(|nth| bank.transfer(ACCOUNT).at_ms(request_ms(nth))).collect();
     entries.push(at(restart_ms).crash_for(branch, RESTART_MS));
     with_replay(bank.schedule(entries, restart_ms + 100), branch)
+}
+
+/// A thousand transfers come in series of uneven lengths, with time to settle after each. Every other one is refused, so
+/// no range of numbers describes the commits. Finds a node that keeps a byte, or even a bit, for each finished transfer.
+pub fn few_and_many() -> Schedule {
+    /// The numbers of pairs of a committed and a refused transfer. Three series make 100 transfers.
+    const PAIRS: [u64; 6] = [17, 22, 11, 431, 12, 7];
+    let bank = Bank::with_branches(2);
+    let refused = bank.transfer(account_refused_by(n(3)));
+    let mut entries = Vec::new();
+    let mut from_ms = START_MS;
+    for pairs in PAIRS {
+        let series =
+            |at_ms, transfer, times| at(at_ms).ask_repeatedly(coordinator(), Ask(transfer), times, 2 * MIN_INTERVAL_MS);
+        entries.push(series(from_ms, bank.transfer(ACCOUNT), pairs));
+        entries.push(series(from_ms + MIN_INTERVAL_MS, refused.clone(), pairs));
+        from_ms += pairs * 2 * MIN_INTERVAL_MS + ANSWER_MS + SETTLE_MS;
+    }
+    let mut schedule = bank.schedule_without_faults(entries);
+    schedule.setup.end_ms = from_ms;
+    schedule
 }
 
 /// A branch's votes are lost during two bursts and a stream of transfers, and it restarts after the bursts. Each

@@ -118,7 +118,7 @@ pub enum Answer {
 ///    4,000 ms counts, whatever it is for, and the total is divided by the number of values. A node's messages to
 ///    itself do not count.
 /// 7. **Runs.** A run lasts at most [`MAX_RUN_MS`]. A value is any `u64`, and the number of nodes times the number of
-///    values is at most [`MAX_DELIVERIES`]. The simulator allows 100,000 events, not counting the messages and one
+///    values is at most [`MAX_DELIVERIES`]. All nodes together crash at most 300 times. The simulator allows 100,000 events, not counting the messages and one
 ///    timer for each. It allows 20,000 events at one instant, and 10,000 messages in flight.
 /// 8. **Your design.** Every node may send to every node. You decide who sends what to whom.
 pub trait Gossip: Process<Config = Config, Input = Request, Output = Answer> {}

@@ -107,6 +107,7 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .search("halves", everywhere(small::halves))
             .in_turn(&ordinary::before_crashes(), 4, ordinary::one_value)
             .requests_before_timers(ordinary::DURING_A_REPAIR, 6)
+            .timed("one_left_out", MAX_NODES as u64, slow_spread::one_left_out)
             .repeated_if(rules::CLOSE_CALL, "luck", 600, slow_spread::race),
 
         promise(NO_SINGLE_NODE, repaired, &[REACHED, CRASHED])

@@ -171,7 +171,7 @@ fn table() -> Table<Locks> {
             .scripted("stale_renewals", runs(2), old_messages::stale_renewals)
             .random("never_given_back", runs(6), old_messages::never_given_back)
             .random("duplicates", runs(12), old_messages::late_messages)
-            .extreme("stale_request_of_a_waiter", 10, |draw, _| old_messages::stale_request_of_a_waiter(draw)),
+            .extreme("stale_request_of_a_waiter", 18, |draw, _| old_messages::stale_request_of_a_waiter(draw)),
 
         promise(FREE_AGAIN, all![free_again, tokens_grow, true_answers, one_holder], &[PASSED_ON, CRASHED])
             .random("holder_dies", runs(3), plain::holder_dies)
@@ -189,7 +189,8 @@ fn table() -> Table<Locks> {
             .scripted("late_queue", runs(1), any_lease(handovers::late_queue))
             .scripted("quick_queue", runs(1), any_lease(handovers::quick_queue))
             .random("to_and_fro", runs(5), any_lease(handovers::to_and_fro))
-            .scripted("again_and_again", runs(2), any_lease(|draw| handovers::again_and_again(draw, 2..=5))),
+            .scripted("again_and_again", runs(2), any_lease(|draw| handovers::again_and_again(draw, 2..=5)))
+            .repeated_if(RELEASED, "overtaken_retry", 150, handovers::overtaken_retry),
 
         promise(LOSS_IS_KNOWN, all![true_answers, losses_reported, writes_answered, only_holders_write, one_holder],
             &[PASSED_ON, HELD_UP])

@@ -173,11 +173,13 @@ fn liveness(nodes: Nodes<Deciding>) -> Table<Deciding> {
 
         promise(RIVALS_END, answered, &[RIVALS])
             .random("duel", runs(12), rivals::duel)
+            .timed("evenly_staggered", 4, rivals::evenly_staggered)
             .testing(VALIDITY)
                 .scripted("duel", runs(1), rivals::duel),
 
         promise(LEARNING, learnt, &[LEARNT])
             .scripted("late_announcement", runs(4), learners::late_announcement)
+            .extreme("announcement_during_an_attempt", 3, |draw, _| learners::announcement_during_an_attempt(draw))
             .random("duel", runs(2), rivals::duel)
             .random("turns", runs(3), crashes::turns)
             .scripted("announcements_trickle_in", runs(1), |draw| stale::trickle(draw, Stale::Announcements))

@@ -122,7 +122,8 @@ pub const MESSAGES_PER_S: u64 = 1_000;
 ///    lacks up to [`MAX_MISSED`] entries that it should have.
 /// 6. **Low bandwidth.** With up to 300 commands in the log and links that carry [`NARROW_BYTES_PER_S`] bytes a second,
 ///    every node must apply a new command within [`NARROW_APPLY_MS`] ms. On such links, commands come at least 150 ms
-///    apart, and a node that has to catch up within [`MEND_MS`] ms has missed at most 40 of them.
+///    apart, and a node that has to catch up within [`MEND_MS`] ms has missed at most 40 of them, and has no
+///    stale entries.
 /// 7. **The number of messages.** The nodes may send up to [`MAX_MESSAGES`] messages in a run of [`SHORT_RUN_MS`] ms or
 ///    less, plus [`MESSAGES_PER_S`] for each further second.
 /// 8. **What is left free.** You choose the messages, the timers and the format on the disk. These are all optional: a

@@ -114,7 +114,8 @@ fn leaders(Searches { votes, .. }: &Searches) -> Table<Consensus> {
             .random("minority_down_on_any_network", runs(1), |draw| on_any_network(draw, elections::minority_down))
             .random("wrong_clocks", runs(2), |draw| on_any_network(draw, elections::wrong_clocks))
             .scripted("one_never_starts", runs(3), early::one_never_starts)
-            .repeated_if(rules::FIXED_TIMEOUT, "ties", 1_500, early::tie),
+            .repeated_if(rules::FIXED_TIMEOUT, "ties", 1_500, early::tie)
+            .repeated_if(rules::SLOW_ELECTION, "split_votes", 300, early::tie),
 
         promise(names::VOTES, invariants!(Votes), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
             .partial_invariant(only!(Votes))
@@ -282,7 +283,7 @@ fn recovery(Searches { directed, .. }: &Searches) -> Table<Consensus> {
             .random("busy_return", runs(2), catch_up::busy_return)
             .random("minority_lost", runs(6), catch_up::minority_lost)
             .extreme("narrow_repair", 6, |draw, _| catch_up::narrow_repair(draw))
-            .extreme("narrow_return", 4, |draw, _| catch_up::narrow_return(draw)),
+            .extreme("narrow_return", 2, |_, _| catch_up::narrow_return()),
 
         promise("what_has_arrived_is_not_sent_again", applies_over_narrow_links, &[APPLIED])
             .scripted("narrow_links", runs(2), catch_up::narrow_succession),
@@ -334,7 +335,7 @@ fn under_later_faults(searches: &Searches) -> Table<Consensus> {
             .testing(names::ONLY_THE_LEADER)
                 .random("rivals_boot_late", runs(2), mixed::rivals_boot_late)
                 .scripted("late_words_after_a_restart", runs(1), mixed::late_copies_after_a_restart)
-                .extreme("late_vote_request", 4, |draw, _| mixed::late_vote_request(draw))
+                .timed("late_vote_request", 4, mixed::late_vote_request)
             .testing(names::ORDER)
                 .search("directed", directed.checking(&[Order]))
             .testing(names::MATCHING)

@@ -27,6 +27,24 @@ pub fn race(draw: &mut Draw) -> Schedule {
     end_with_reads(lost_value(draw, FAULTS_END_MS), FAULTS_END_MS, REPAIR_MS)
 }
 
+/// One node is partitioned from the others while a value spreads, until just after a round. Each node has its turn.
+///
+/// It looks for an order of partners in which some node's turn comes too seldom, and for a value that travels round a
+/// circle too slowly.
+pub fn one_left_out(draw: &mut Draw, waits_in: &dyn Fn(&Schedule) -> Vec<Wait>) -> Schedule {
+    const BY_MS: u64 = 2_000;
+    let left_out = NodeId::new(draw.case(&Vec::from_iter(0..MAX_NODES)));
+    let partitioned_until = |until_ms| {
+        let mut timeline = Timeline::new(MAX_NODES, aim(draw));
+        timeline.at_ms(1).ask(NodeId::new((left_out.index() + 1) % MAX_NODES), Ask::Broadcast(1));
+        timeline.at_ms(0).isolate_for(left_out, until_ms);
+        timeline
+    };
+    let last_round_ms = waits_in(&partitioned_until(BY_MS).end_at_ms(BY_MS)).iter().map(|wait| wait.from_ms).max();
+    let faults_end_ms = last_round_ms.unwrap_or(BY_MS) + 1;
+    end_with_reads(partitioned_until(faults_end_ms), faults_end_ms, REPAIR_MS)
+}
+
 /// While all messages are lost, the nodes restart one after another, two rounds apart.
 ///
 /// It looks for nodes that take their partners in turn, and too slowly to meet them all in time. The restarts line their

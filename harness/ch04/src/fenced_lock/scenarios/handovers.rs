@@ -1,7 +1,7 @@
 //! Scenarios in which clients release the lock, and the next one must get it quickly, without waiting for the lease to
 //! expire. The only fault is that messages may be up to [`HARMLESS_DELAY_MS`] late. All times are in milliseconds.
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 use harness::exercise::Draw;
 use harness::simulation::at;
@@ -186,4 +186,34 @@ pub fn overtaken_renewal(_: &mut Draw) -> Schedule {
     }
     let end_ms = TIME_TO_GRANT_MS + TURNS * TURN_MS;
     Setup { clients: 2, heal_ms: end_ms, end_ms }.schedule(entries)
+}
+
+/// A client releases the lock as soon as it has it, and another one waits. Messages are as late as they may be, except for
+/// the release, and for the waiter's requests up to some time. This finds a late retry that takes the released lock again,
+/// and so keeps the waiter too long.
+pub fn overtaken_retry(draw: &mut Draw) -> Schedule {
+    // A service may wait for a lease after its first boot.
+    const FROM_MS: u64 = 2 * LEASE_MS;
+    const END_MS: u64 = FROM_MS + 2 * LEASE_MS;
+    const LATE_MS: u64 = HARMLESS_DELAY_MS + MAX_LATENCY_MS;
+    let grant_late_ms = draw.random.random_range(1..=HARMLESS_DELAY_MS);
+    let granted_ms = FROM_MS + LATE_MS + MAX_LATENCY_MS + grant_late_ms;
+    let released_ms = granted_ms + MAX_LATENCY_MS;
+    let waiter_ms = FROM_MS + LATE_MS + draw.random.random_range(0..2 * LATE_MS);
+    // The lock is free again when the retry, its grant and another release have arrived.
+    let waiter_late_ms = granted_ms + draw.random.random_range(2 * LATE_MS..3 * LATE_MS);
+    let late = |from, to, by_ms, span_ms: Range<u64>| {
+        fault(at(span_ms.start).delay_link_for(from, to, by_ms, span_ms.end - span_ms.start))
+    };
+    let entries = [
+        acquire_and_release(client(1), FROM_MS),
+        acquire(client(2), waiter_ms),
+        late(client(1), service(), HARMLESS_DELAY_MS, FROM_MS..granted_ms),
+        late(service(), client(1), grant_late_ms, FROM_MS..granted_ms),
+        late(client(1), service(), HARMLESS_DELAY_MS, released_ms..END_MS),
+        late(service(), client(1), HARMLESS_DELAY_MS, granted_ms + 1..END_MS),
+        late(client(2), service(), HARMLESS_DELAY_MS, waiter_late_ms..END_MS),
+        late(service(), client(2), HARMLESS_DELAY_MS, FROM_MS..END_MS),
+    ];
+    Setup { clients: 2, heal_ms: END_MS, end_ms: END_MS }.schedule(entries).with_latency_ms(MAX_LATENCY_MS)
 }

@@ -72,8 +72,8 @@ pub fn stale_renewals(draw: &mut Draw) -> Schedule {
 pub fn stale_request_of_a_waiter(draw: &mut Draw) -> Schedule {
     // A service may wait for a lease after its first boot.
     const WAITS_FROM_MS: u64 = 2 * LEASE_MS;
-    // A client takes a margin off its lease, so the end of that lies anywhere in the last quarter.
-    let left_ms = 25 * draw.case(&Vec::from_iter(1..=10)) + draw.random.random_range(0..MAX_LATENCY_MS);
+    // A client takes a margin off its lease, so the end of that lies anywhere in the second half.
+    let left_ms = 25 * draw.case(&Vec::from_iter(1..=18)) + draw.random.random_range(0..MAX_LATENCY_MS);
     let after_ms = LEASE_MS - left_ms;
     let end_ms = WAITS_FROM_MS + 3 * LEASE_MS;
     let entries = [

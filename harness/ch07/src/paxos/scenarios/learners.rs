@@ -8,8 +8,8 @@ use sim::{Fault, When};
 use super::super::contract::{DECISION_MS, MAX_REQUESTS, Value};
 use super::mixed::{self, Outage};
 use super::{
-    FAULTY, FAULTY_MS, LAST_MS, START_MS, Schedule, propose, random_cluster, rotated_nodes, schedule, with_max_latency,
-    with_values,
+    FAULTY, FAULTY_MS, HOP_MS, LAST_MS, START_MS, Schedule, propose, random_cluster, rotated_nodes, schedule,
+    with_fixed_latency, with_max_latency, with_values,
 };
 
 /// One node misses the decision. Another is asked after the last fault, and gets the decision in a message from before.
@@ -107,4 +107,19 @@ pub fn learners_crash(draw: &mut Draw) -> Schedule {
 pub fn any_faults(draw: &mut Draw) -> Schedule {
     let outage = if draw.index % 4 == 1 { Outage::MinorityCutOff } else { Outage::Any };
     mixed::any_faults(draw, outage)
+}
+
+/// A decision is announced. One node misses that, and another hears it just after it has been asked itself.
+///
+/// It looks for a node that gives up its attempt when it hears of the decision, and then tells nobody.
+pub fn announcement_during_an_attempt(draw: &mut Draw) -> Schedule {
+    const ANNOUNCED_MS: u64 = START_MS + 4 * HOP_MS;
+    let [from, unaware, to] = rotated_nodes(draw);
+    let entries = vec![
+        propose(from, Value(7), START_MS),
+        at(0).isolate_for(unaware, FAULTY_MS),
+        at(ANNOUNCED_MS - 2).delay_link_for(from, to, FAULTY_MS + 3 - ANNOUNCED_MS - HOP_MS, HOP_MS),
+        propose(to, Value(8), FAULTY_MS + 1),
+    ];
+    with_fixed_latency(3, FAULTY_MS, entries)
 }

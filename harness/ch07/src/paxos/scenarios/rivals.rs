@@ -7,11 +7,13 @@ use harness::simulation::at;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::swarm::Kind;
+use sim::wait::Wait;
 use sim::{Fault, Pick, Span, Swarm};
 
 use super::super::contract::{DECISION_MS, MESSAGE_MS, Value};
 use super::{
     Entries, FAULTY, FAULTY_MS, START_MS, Schedule, propose, random_cluster, schedule, shortened, with_max_latency,
+    with_values,
 };
 
 /// The longest time between two requests that are meant to compete.
@@ -161,4 +163,26 @@ fn duel_of_neighbours(draw: &mut Draw) -> Schedule {
     schedule.setup.longer_us =
         pairs.flat_map(|(near, far)| [(near, far, DISTANCE_US), (far, near, DISTANCE_US)]).collect();
     schedule
+}
+
+/// All five nodes are asked, evenly spread over the time after which one of them tries again. Messages are as slow as
+/// they may be.
+///
+/// It looks for a fixed timer that is so short that each proposer interrupts the one before it, forever.
+pub fn evenly_staggered(draw: &mut Draw, waits_in: &dyn Fn(&Schedule) -> Vec<Wait>) -> Schedule {
+    const NODES: usize = 5;
+    let mut cases = draw.cases();
+    let goes_up = cases.next(&[true, false]);
+    // If ballots come from the clock or from a counter, each rival has to hear the one before it, or has to be later.
+    let lead_ms = cases.next(&[0, 1]);
+    let first = NodeId::new(0);
+    let alone = vec![propose(first, Value(0), START_MS), at(0).isolate_for(first, DECISION_MS)];
+    let mut trial = with_max_latency(schedule(NODES, DECISION_MS, alone));
+    trial.setup.end_ms = DECISION_MS;
+    let retries = waits_in(&trial).into_iter().filter(|wait| (wait.node, wait.from_ms) == (first, START_MS));
+    let apart_ms = retries.map(|wait| wait.for_ms).max().unwrap_or(0).min(DECISION_MS) / NODES as u64 + lead_ms;
+    let request = |place: usize| {
+        (START_MS + place as u64 * apart_ms, NodeId::new(if goes_up { place } else { NODES - 1 - place }))
+    };
+    with_max_latency(schedule(NODES, 0, with_values((0..NODES).map(request).collect(), &mut draw.random)))
 }

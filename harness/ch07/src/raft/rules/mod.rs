@@ -103,6 +103,9 @@ fn stays(history: &History<Consensus>, first: &Reign, from_ms: u64) -> Verdict {
 /// The evidence that only the luck of their first draw may keep nodes from splitting the vote forever.
 pub const FIXED_TIMEOUT: &str = "a node that hears nothing starts its elections at equal intervals";
 
+/// The evidence that a split vote or two would cost more time than there is.
+pub const SLOW_ELECTION: &str = "the first election takes more than a third of its time";
+
 /// Whether a node has sent its first requests for votes at equal intervals.
 fn has_a_fixed_timeout(history: &History<Consensus>, node: NodeId) -> bool {
     const ELECTIONS: usize = 4;
@@ -118,8 +121,10 @@ pub fn leads_and_stays(history: &History<Consensus>, evidence: &mut Evidence) ->
         evidence.count_many(FIXED_TIMEOUT, history.nodes().any(|node| has_a_fixed_timeout(history, node)).into());
         return leads_in_time(history, &reigns(history), span.until_ms);
     }
-    let is_elected = || reigns(history).first().is_some_and(|first| first.from_ms <= ELECTION_MS);
-    elected_and_stays(history, evidence).map_err(|it| if is_elected() { cite_excuses(history, it) } else { it })
+    let elected_ms = reigns(history).first().map_or(u64::MAX, |first| first.from_ms);
+    evidence.count_many(SLOW_ELECTION, (elected_ms > ELECTION_MS / 3).into());
+    elected_and_stays(history, evidence)
+        .map_err(|it| if elected_ms <= ELECTION_MS { cite_excuses(history, it) } else { it })
 }
 
 /// Some node leads within [`ELECTION_MS`] of the time from which a majority can communicate.

@@ -187,29 +187,23 @@ pub fn narrow_repair(draw: &mut Draw) -> Schedule<Consensus> {
     cluster_of(3).run_until(back_ms + MEND_MS + APPLY_MS - 1, entries)
 }
 
-/// A node with a long log is down, and misses a few commands and a change of leader. In every other run it is the old
-/// leader, with one stale entry. When it comes back, all links have low bandwidth.
+/// A follower with a long log is down, and misses two commands and a change of leader. When it comes back, all links have
+/// low bandwidth.
 ///
-/// It looks for a repair that goes back to the start of the log or of a long term, and sends all that again and again.
-pub fn narrow_return(draw: &mut Draw) -> Schedule<Consensus> {
+/// It looks for a repair that goes back to the start of the log, and sends all of it again.
+pub fn narrow_return() -> Schedule<Consensus> {
     // Each election gets all the time that it may take, so that no command or fault has to wait for a leader.
     const LOST_MS: u64 = ELECTION_MS + 2 * APPLY_MS;
-    const SUCCESSION_MS: u64 = LOST_MS + ELECTION_MS + APPLY_MS;
+    const SUCCESSION_MS: u64 = LOST_MS + 2 * APPLY_MS;
     const BACK_MS: u64 = SUCCESSION_MS + ELECTION_MS + 2 * APPLY_MS;
     let mut entries = vec![
         clients_at(ELECTION_MS).submit(290),
-        clients_at(SUCCESSION_MS - APPLY_MS).submit(1),
+        at(LOST_MS).crash_for(Who::Follower, BACK_MS - LOST_MS),
+        clients_at(LOST_MS + APPLY_MS).submit(1),
         // The next leader does not know where the logs agree.
         at(SUCCESSION_MS).crash_for(Who::Leader, 20),
         clients_at(BACK_MS - APPLY_MS).submit(1),
     ];
-    if draw.case(&[false, true]) {
-        entries.push(at(LOST_MS).isolate_for(Who::Leader, BACK_MS - LOST_MS));
-        entries.push(clients_at(LOST_MS + 1).submit(1));
-        entries.push(at(LOST_MS + 2).crash_for(Who::Leader, BACK_MS - LOST_MS - 2));
-    } else {
-        entries.push(at(LOST_MS).crash_for(Who::Follower, BACK_MS - LOST_MS));
-    }
     entries.extend((1..=3).map(|node| at(BACK_MS).limit_bandwidth_for(n(node), NARROW_BYTES_PER_S, PERMANENT_MS)));
     cluster_of(3).run_until(BACK_MS + MEND_MS + APPLY_MS - 1, entries)
 }

@@ -42,7 +42,8 @@ pub fn one_never_starts(draw: &mut Draw) -> Schedule<Consensus> {
 /// One of three nodes is down from the start, so the other two need each other's votes. In the first runs, no message
 /// arrives at first, which shows whether the timeouts of a node vary.
 ///
-/// It looks for a timeout that is drawn only once. Two nodes that draw the same one then split the vote forever.
+/// It looks for a timeout that is drawn only once. Two nodes that draw the same one then split the vote forever. It
+/// also looks for timeouts that are so long that a split vote misses the deadline.
 pub fn tie(draw: &mut Draw) -> Schedule<Consensus> {
     let mut entries = vec![at(0).crash(draw.case(&[n(1), n(2), n(3)]))];
     let loss_ms = if draw.index < 3 { 2 * ELECTION_MS } else { 0 };

@@ -9,6 +9,7 @@ use harness::processes::{Loss, Schedule, Who};
 use harness::simulation::{at, message};
 use sim::disk::Keep;
 use sim::swarm::Kind;
+use sim::wait::Wait;
 use sim::{Fault, NodeId, Pick, Span, Swarm, When};
 
 use super::schedules::elections::{leader_returns, leader_returns_late, troublemaker};
@@ -70,19 +71,24 @@ pub fn rivals_boot_late(draw: &mut Draw) -> Schedule<Consensus> {
 /// long afterwards, while clients keep asking it.
 ///
 /// It looks for a follower that takes the candidate for which it votes as the leader.
-pub fn late_vote_request(draw: &mut Draw) -> Schedule<Consensus> {
-    // The longest advised election timeout, by which the loser is a candidate of the first term.
-    const ELECTED_MS: u64 = 300;
+pub fn late_vote_request(draw: &mut Draw, waits_in: &dyn Fn(&Schedule<Consensus>) -> Vec<Wait>) -> Schedule<Consensus> {
     const DELAY_MS: u64 = 1_500;
+    const ROUND_TRIP_MS: u64 = 20;
     let order = shuffled(draw, 5);
-    let [follower, loser] = [order[0], order[1]];
+    let follower = order[0];
+    let mut timeouts = waits_in(&cluster_of(5).run_until(0, Vec::new()));
+    timeouts.retain(|wait| wait.node != follower && wait.for_ms < ELECTION_MS);
+    // The node with the longest timeout loses. When it becomes a candidate, the other three have had their election.
+    let last = timeouts.into_iter().max_by_key(|wait| wait.for_ms);
+    let (loser, candidate_ms) = last.map_or((order[1], ROUND_TRIP_MS), |wait| (wait.node, wait.for_ms));
+    let apart_ms = candidate_ms + ROUND_TRIP_MS;
     let entries = vec![
-        at(0).crash_for(follower, ELECTED_MS),
-        at(0).partition_for(&[follower, loser], ELECTED_MS),
-        at(0).delay_link_for(loser, follower, DELAY_MS, ELECTED_MS),
-        clients_at(DELAY_MS + ELECTED_MS / 2).every_ms(10).submit_to(Who::Node(follower), 18),
+        at(0).crash_for(follower, apart_ms),
+        at(0).partition_for(&[follower, loser], apart_ms),
+        at(0).delay_link_for(loser, follower, DELAY_MS, apart_ms),
+        clients_at(candidate_ms + DELAY_MS).every_ms(4).submit_to(Who::Node(follower), 4),
     ];
-    cluster_of(5).run_until(DELAY_MS + 2 * ELECTED_MS, entries)
+    cluster_of(5).run_until(apart_ms + DELAY_MS + ROUND_TRIP_MS, entries)
 }
 
 /// A [`troublemaker`] comes back, and at first it hears nothing. So the leader learns of the later term from a request

@@ -58,7 +58,8 @@ fn table(world: Internet) -> Exercise {
 
         promise("known_mails_need_no_round_trip", rules::scores_are_remembered, &[SCORED])
             .scripted("same_mails_again", runs(4), scenarios::same_mails_again)
-            .random("scores_change", runs(3), scenarios::scores_change),
+            .random("scores_change", runs(3), scenarios::scores_change)
+            .extreme("scores_of_all_ages", 2, |draw, _| scenarios::scores_of_all_ages(draw)),
 
         promise("a_large_batch_fits_a_narrow_link", rules::scores_are_right, &[SCORED])
             .scripted("narrow_link", runs(2), scenarios::narrow_link),

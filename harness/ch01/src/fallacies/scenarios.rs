@@ -10,7 +10,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Pick, Random};
 
-use super::contract::{KNOWN_SECONDS, MAX_MAILS};
+use super::contract::{FRESH_SECONDS, KNOWN_SECONDS, MAX_CALL_MS, MAX_MAILS};
 use super::world::schedule::{Change, Half, Handshakes, Host, Schedule, Step, Style, Zone};
 
 const OTHER_STYLES: [Style; 3] = [Style::DecimalComma, Style::Utf16, Style::Percent];
@@ -102,6 +102,24 @@ pub fn scores_change(draw: &mut Draw) -> Schedule {
         let mails = if draw.index < 2 { vec![1] } else { vec![1, 1 + number] };
         steps.extend([Step::Wait { seconds }, Step::Call(mails)]);
     }
+    in_any_zone(draw, steps)
+}
+
+/// New mails keep coming, each in a call of its own, and the recent ones come again. At last the first one does, whose
+/// score has changed. Finds a cache with one age for all its scores: it drops the young ones together with the old, or
+/// keeps the old ones together with the young.
+pub fn scores_of_all_ages(draw: &mut Draw) -> Schedule {
+    // A cache may drop its scores only when it misses. That shows if a mail comes again after the next new one.
+    let recent: u16 = draw.case(&[1, 2]);
+    // The margin is for the calls in between, so that the recent mails must still be known.
+    let seconds = (KNOWN_SECONDS - 5) / u64::from(recent);
+    let rounds = (FRESH_SECONDS + MAX_CALL_MS / 1_000).div_ceil(seconds) as u16 + recent - 1;
+    let mut steps = vec![Step::FarAway, call(1..=1), Step::ScoresChange];
+    for newest in 1..=rounds {
+        let oldest = newest.saturating_sub(recent) + 1;
+        steps.extend([Step::Wait { seconds }, call(oldest..=newest), call(newest + 1..=newest + 1)]);
+    }
+    steps.push(call(1..=1));
     in_any_zone(draw, steps)
 }
 

@@ -89,7 +89,9 @@ fn table() -> Table<Electing> {
 
         promise(UNSTABLE, rules::unstable_node_does_not_lead, &[AGREED, LEADER_CRASHED, RESTARTED])
             .eventually(rules::AFTER_RESTARTS_OF_ONE_NODE, rules::unstable_node_does_not_lead)
-            .random("keeps_restarting", runs(40), scenarios::keeps_restarting),
+            .random("keeps_restarting", runs(40), scenarios::keeps_restarting)
+            .timed("restarts_after_heartbeats", 6, scenarios::restarts_after_heartbeats)
+            .extreme("restarts_at_the_start", 24, |draw, _| scenarios::restarts_at_the_start(draw)),
 
         promise(FEW_MESSAGES, rules::few_messages, &[AGREED, LEADER_CRASHED])
             .random("many_nodes", runs(12), scenarios::many_nodes),

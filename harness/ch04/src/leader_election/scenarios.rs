@@ -3,12 +3,14 @@
 
 use std::ops::RangeInclusive;
 
+use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::ordinary::{Crashes, Survival, Waves};
 use harness::processes::{self, variety};
-use harness::simulation::{ClusterBuilder, RandomFault, n};
+use harness::simulation::{ClusterBuilder, RandomFault, Timeline, n};
 use rand::RngExt;
 use sim::disk::Keep;
+use sim::wait::Wait;
 use sim::{Pick, Random, When};
 
 use super::contract::{ELECTION_MS, MAX_CRASHES, MAX_FEW_NODES, MAX_NODES, MAX_RUN_MS, UNSTABLE_CRASHES, WINDOW_MS};
@@ -174,6 +176,49 @@ pub fn keeps_restarting(draw: &mut Draw) -> Schedule {
         now_ms += down_ms + cluster.random.random_range(max_up_ms / 2..=max_up_ms);
     }
     cluster.end_on_any_network((now_ms + 2 * STABLE_MS).min(MAX_RUN_MS))
+}
+
+/// One of three nodes keeps restarting, each time just after it has sent a heartbeat or set a timer. So it begins to
+/// wait before its followers do. This finds a node that stays the leader if it is back before the others time out.
+pub fn restarts_after_heartbeats(draw: &mut Draw, waits_in: &dyn Fn(&Schedule) -> Vec<Wait>) -> Schedule {
+    let mut cases = draw.cases();
+    let node = cases.next(&[n(1), n(2), n(3)]);
+    // The longest wait usually begins with a heartbeat, even if the node counts short ticks. But it may be some other
+    // timer, so half of the runs take the latest wait.
+    let prefers_longest = cases.next(&[true, false]);
+    let mut crashes_ms = Vec::new();
+    let mut last_ms = 0;
+    for _ in 0..UNSTABLE_CRASHES {
+        let stable_ms = last_ms + ELECTION_MS..last_ms + 2 * ELECTION_MS;
+        let waits = waits_in(&instant_restarts(3, node, &crashes_ms, stable_ms.end));
+        let own = waits.iter().filter(|wait| wait.node == node && stable_ms.contains(&wait.from_ms));
+        let chosen = own.max_by_key(|wait| (prefers_longest.then_some(wait.for_ms), wait.from_ms));
+        last_ms = chosen.map_or(stable_ms.end, |wait| wait.from_ms + 1);
+        crashes_ms.push(last_ms);
+    }
+    instant_restarts(3, node, &crashes_ms, last_ms + STABLE_MS)
+}
+
+/// One of two nodes keeps restarting before any message has arrived, so it enters the first election together with the
+/// other. This finds a node that listens for a while after a boot, and otherwise takes part as if it had never crashed.
+/// If its timeouts are random, it wins every other run, and so there are many runs.
+pub fn restarts_at_the_start(draw: &mut Draw) -> Schedule {
+    let node = draw.case(&[n(1), n(2)]);
+    let crashes_ms = Vec::from_iter((0..UNSTABLE_CRASHES).map(|earlier| 1 + 2 * earlier));
+    instant_restarts(2, node, &crashes_ms, STABLE_MS)
+}
+
+/// `node` crashes at these times, and is back a millisecond later. Every message is as slow as it may be, so the others
+/// learn as late as possible who is up.
+fn instant_restarts(nodes: usize, node: NodeId, crashes_ms: &[u64], end_ms: u64) -> Schedule {
+    let mut timeline = Timeline::<Electing>::new(nodes, ());
+    for &crash_ms in crashes_ms {
+        timeline.at_ms(crash_ms).crash_for(node, 1);
+    }
+    let mut schedule = timeline.end_at_ms(end_ms);
+    let (_, max_latency_us) = schedule.setup.latency_us;
+    schedule.setup.latency_us = (max_latency_us, max_latency_us);
+    schedule
 }
 
 /// A large cluster is stable, before and after some of its nodes have crashed. This finds heartbeats that are too

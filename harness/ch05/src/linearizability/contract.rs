@@ -119,8 +119,8 @@ pub enum Verdict {
 /// - **The order is a proof.** The order in [`Verdict::Linearizable`] must explain the history.
 /// - **Work costs steps.** [Take](Steps::take) a step before each test of whether an operation can come next. An order
 ///   that you return must have cost at least one step for each operation that returned.
-/// - **The steps are enough.** A call that must give a verdict gets at least [`MIN_STEPS`] steps. A checker that never
-///   visits the same search state twice needs only a fraction of what it gets.
+/// - **The steps are enough.** A call that must give a verdict gets at least [`MIN_STEPS`] steps. For the histories
+///   that the checks use, that is plenty if a checker never visits the same search state twice.
 ///
 /// # Stage 5: Long histories
 ///
@@ -138,6 +138,8 @@ pub enum Verdict {
 ///    fewer, and may then return [`OutOfSteps`]. A step pays for trying one operation with one value in the register.
 /// 2. **In progress.** A pending operation is in progress forever.
 /// 3. **Several histories.** One checker is asked about up to 4 histories. It must not keep any state between them.
+/// 4. **Harder histories.** The formula for the steps leaves out how many values the register may hold. So one can
+///    construct a history within the limits that needs more steps than it gets. The checks use no such history.
 pub trait Checker: Send + Sync + 'static {
     /// Creates a checker.
     fn new() -> Self

@@ -25,7 +25,7 @@ use search::exhaustive;
 
 use rules::{AT_HOME, AWAY, AnswersFit, COVERED, GONE, HANDED, NoPutLost, REPLACING, SETTLED, SIBLINGS, STRANDED};
 use rules::{answered_in_time, answers_fit, handed_over, homes_get_puts, no_put_lost, small_contexts, stays_replaced};
-use scenarios::no_faults::{crowded, fault_free, racing};
+use scenarios::no_faults::{crowded, fault_free, get_during_a_handoff, racing};
 use scenarios::with_faults::{any, brief_contact, growth, handover, node_loss, pairs, probed, replacing};
 use scenarios::{extreme_faults, short, small, without_crashes};
 use world::Storing;
@@ -98,12 +98,14 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
 
         promise(HOMES_GET_PUTS, homes_get_puts, &[AT_HOME, STRANDED])
             .scripted("two_stand_ins", runs(3), short::stand_ins)
-            .random("no_crashes", runs(24), |draw| without_crashes(probed(draw))),
+            .random("no_crashes", runs(24), |draw| without_crashes(probed(draw)))
+            .extreme("busy_homes", 2, |draw, _| short::busy_homes(draw)),
 
         promise(TWO_ARE_ENOUGH, answered_in_time, &[AWAY])
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .random("no_crashes", runs(16), |draw| without_crashes(pairs(draw)))
-            .scripted("backlog", runs(2), short::backlog),
+            .scripted("backlog", runs(2), short::backlog)
+            .requests_before_timers(scenarios::ordinary::REQUESTS, 6),
 
         promise(HANDOVER, handed_over, &[HANDED])
             .random("any_faults", runs(50), handover),
@@ -137,6 +139,7 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
             .testing(GET_COVERS_PUTS)
                 .scripted("crowded", runs(3), crowded)
                 .second_key(scenarios::ordinary::REQUESTS, 2)
+                .extreme("get_during_a_handoff", 3, |draw, _| get_during_a_handoff(draw))
             .testing(STAYS_REPLACED)
                 .scripted("crowded", runs(6), crowded)
             .testing(NO_PUT_LOST)

@@ -75,6 +75,12 @@ impl<'a> DynamoRun<'a> {
         Self::with_ending(draw, 0)
     }
 
+    /// An empty schedule for a cluster of five nodes, whose only key has these homes.
+    pub fn with_one_key(draw: &'a mut Draw, homes: [NodeId; 3], stand_ins: [NodeId; 2]) -> Self {
+        let nodes = homes.into_iter().chain(stand_ins).collect();
+        DynamoRun { nodes, homes: vec![homes], main_key: 0, ..Self::new(draw) }
+    }
+
     /// An empty schedule, whose phases leave `ending_ms` for the end of the run.
     pub fn with_ending(draw: &'a mut Draw, ending_ms: u64) -> Self {
         let is_simple = draw.index < SIMPLE_RUNS;

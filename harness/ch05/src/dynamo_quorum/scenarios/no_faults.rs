@@ -2,6 +2,7 @@
 //! value, or one that replaces it.
 
 use harness::exercise::Draw;
+use harness::simulation::n;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
@@ -64,11 +65,16 @@ pub fn crowded(draw: &mut Draw) -> Schedule {
 /// Finds a get that shares the answers of an earlier get which is still in progress.
 pub fn racing(draw: &mut Draw) -> Schedule {
     const RACES: usize = 10;
-    const MIN_LATENCY_US: u64 = 1_000;
     let mut builder = DynamoRun::new(draw);
     for _ in 0..RACES {
         race(&mut builder);
     }
+    finish_on_fast_links(builder)
+}
+
+/// The schedule, with time for the last answers. A message takes 1 ms, unless its link has been slowed down.
+fn finish_on_fast_links(mut builder: DynamoRun<'_>) -> Schedule {
+    const MIN_LATENCY_US: u64 = 1_000;
     let heal_ms = builder.advance(ANSWER_MS).from_ms;
     let mut schedule = builder.finish(heal_ms);
     schedule.setup.latency_us = (MIN_LATENCY_US, MIN_LATENCY_US);
@@ -104,4 +110,35 @@ fn race(builder: &mut DynamoRun<'_>) {
     builder.put(pair[0], key, None, put_ms);
     let after_ms = builder.random.weighted(&[(2, 3), (1, 5)]);
     builder.get(reader, key, put_ms + after_ms);
+}
+
+/// A put is fast only between the two stand-ins, and a get follows at one of the homes. The get reaches the homes
+/// before the put does. It reaches the stand-ins so late that they have had the time to hand the put over.
+///
+/// Finds a get that asks every node, and misses a value which moves meanwhile.
+pub fn get_during_a_handoff(draw: &mut Draw) -> Schedule {
+    // A round trip between the stand-ins takes 2 ms.
+    const GET_AFTER_MS: u64 = 3;
+    let homes = [n(1), n(2), n(3)];
+    let stand_ins = [n(4), n(5)];
+    let reader = draw.case(&homes);
+    let mut builder = DynamoRun::with_one_key(draw, homes, stand_ins);
+    let put_ms = builder.now_ms;
+    let get_ms = put_ms + GET_AFTER_MS;
+    let slowest_link =
+        |from, to, at_ms| Fault::SlowLink { from, to, by_ms: LATENCY_MS - 1, span: Span::new(at_ms, at_ms + 1) };
+    for from in stand_ins {
+        for to in homes {
+            builder.fault(Fault::SlowLink { from, to, by_ms: GET_AFTER_MS + 1, span: Span::new(put_ms, get_ms) });
+        }
+        builder.fault(slowest_link(reader, from, get_ms));
+    }
+    // A get may ask the stand-ins only when the homes have replied.
+    for home in homes.into_iter().filter(|home| *home != reader) {
+        builder.fault(slowest_link(home, reader, get_ms + 1));
+    }
+    builder.put(stand_ins[0], builder.main_key, None, put_ms);
+    builder.get(reader, builder.main_key, get_ms);
+    builder.advance(2 * LATENCY_MS);
+    finish_on_fast_links(builder)
 }

@@ -67,11 +67,8 @@ fn partitioned_stand_ins(draw: &mut Draw, for_ms: u64, during_repairs: DuringRep
     let homes = [n(1), n(2), n(3)];
     let stand_ins = [n(4), n(5)];
     let home = draw.case(&homes);
-    let key = 0;
-    let mut builder = DynamoRun::new(draw);
-    builder.nodes = homes.into_iter().chain(stand_ins).collect();
-    builder.homes = vec![homes];
-    builder.main_key = key;
+    let mut builder = DynamoRun::with_one_key(draw, homes, stand_ins);
+    let key = builder.main_key;
 
     let span = builder.advance(for_ms);
     builder.fault(Fault::Partition { side: stand_ins.to_vec(), span });
@@ -92,6 +89,31 @@ fn partitioned_stand_ins(draw: &mut Draw, for_ms: u64, during_repairs: DuringRep
     let span = builder.advance(ANSWER_MS + 1);
     builder.fault(Fault::Partition { side: vec![home, stand_ins[1]], span });
     builder.get(home, key, span.from_ms + 1);
+    builder.finish(span.until_ms)
+}
+
+/// One home misses a put. All further puts of a run follow at even intervals, and keep the other homes busy during the
+/// repairs. Then the first home is asked, when it reaches only a stand-in.
+///
+/// Finds a timer for the repairs that each put resets, even if it is too short for [`busy_stand_ins`].
+pub fn busy_homes(draw: &mut Draw) -> Schedule {
+    // The first interval is the partition, and the others outlast the repairs.
+    const PUT_INTERVAL_MS: u64 = REPAIR_MS.div_ceil(PUTS as u64 - 1);
+    let homes = [n(1), n(2), n(3)];
+    let stand_ins = [n(4), n(5)];
+    let (writer, behind) = draw.case(&[(n(1), n(3)), (n(3), n(1))]);
+    let mut builder = DynamoRun::with_one_key(draw, homes, stand_ins);
+    let key = builder.main_key;
+
+    let span = builder.advance(PUT_INTERVAL_MS);
+    builder.fault(Fault::Partition { side: vec![writer, n(2)], span });
+    for nth in 0..PUTS as u64 {
+        builder.put(writer, key, None, span.from_ms + 1 + nth * PUT_INTERVAL_MS);
+    }
+    builder.advance(REPAIR_MS);
+    let span = builder.advance(ANSWER_MS + 1);
+    builder.fault(Fault::Partition { side: vec![behind, stand_ins[1]], span });
+    builder.get(behind, key, span.from_ms + 1);
     builder.finish(span.until_ms)
 }
 

@@ -133,7 +133,8 @@ fn table(nodes: Nodes<Broadcasting>) -> Table<Broadcasting> {
             .scripted("long_cut", runs(7), losses::long_partition)
             .scripted("unheard", runs(7), losses::unheard)
             .scripted("steady_talk", runs(1), losses::steady_talk)
-            .random("bad_links", runs(4), general::bad_links),
+            .random("bad_links", runs(4), general::bad_links)
+            .requests_before_timers(ordinary::REQUESTS, 6),
 
         promise(ALL_OR_NONE, rules::all_or_none, &[FROM_CRASHED_ORIGIN, CRASHED])
             .random("chain", runs(1), ordering::chain)

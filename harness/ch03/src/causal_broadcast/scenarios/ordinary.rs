@@ -8,7 +8,7 @@ use super::super::contract::REPAIR_MS;
 use super::super::world::Broadcasting;
 use super::builder::{BroadcastBuilder, Schedule};
 
-/// A steady stream of broadcasts without faults. Finds nodes that put off sending while requests keep coming.
+/// A steady stream of broadcasts. Finds nodes that put off sending or resending while requests keep coming.
 pub const REQUESTS: Requests<Broadcasting> = Requests {
     load: Load { nodes: &[3], from_ms: 1, until_ms: 4_000, max_requests: 100, deadline_ms: REPAIR_MS },
     schedule: broadcasts,

@@ -24,8 +24,8 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 
 use crate::raft::invariants::{Invariant, only};
+use crate::raft::judges::elected_and_stays;
 use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED, SECOND_LEADER, SUCCEEDED};
-use crate::raft::judges::{another_leads, elected_and_stays};
 use crate::raft::names;
 use crate::raft::schedules::{elections, replication};
 use rules::{ADDED, CHANGED, MembersMatchLog, OneChangeAtATime, REMOVED};
@@ -100,7 +100,7 @@ fn fixed_members(_: &Searches) -> Table<Changing> {
             .random("no_faults", runs(3), |draw| without_changes(draw, elections::short_calm))
             .random("minority_down", runs(4), scenarios::minority_down),
 
-        promise(names::NEW_LEADER, another_leads, &[SUCCEEDED])
+        promise(names::NEW_LEADER, rules::replaces_a_lost_leader, &[SUCCEEDED])
             .random("leader_lost", runs(4), |draw| without_changes(draw, elections::leader_lost)),
 
         promise(APPLIES, rules::serves, &[APPLIED, ASKED_FOLLOWER])
@@ -237,6 +237,7 @@ fn additions_and_removals(_: &Searches) -> Table<Changing> {
             .testing(names::NEW_LEADER)
                 .random("only_strangers_left", runs(2), additions::only_strangers_left)
                 .random("long_outage", runs(2), |draw| without_changes(draw, elections::long_outage))
+                .extreme("unknown_successor", 3, |draw, _| additions::unknown_successor(draw))
             .testing(NAMED)
                 .scripted("settled_long_ago", runs(1), scenarios::settled_long_ago)
             .testing(APPLIES)

@@ -56,6 +56,22 @@ pub fn recovers_in_time(history: &History<Changing>, evidence: &mut Evidence) ->
     recovers(history, evidence, &[])
 }
 
+/// A lost leader is replaced in time, if a majority of the last leader's members is left.
+pub fn replaces_a_lost_leader(history: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    // A removal may cost a leader its majority before any node is lost for good. `another_leads` then finds no leader to
+    // take the members from, and would count all nodes.
+    let last_members = history.facts.iter().rev().find_map(|observed| match &observed.fact {
+        Fact::Shows(view) if view.raft.role == Role::Leader => Some(view.members),
+        _ => None,
+    });
+    let members = last_members.unwrap_or(history.run.extra).nodes();
+    let losses = history.losses();
+    let is_left =
+        |node: &&NodeId| losses.iter().all(|(lost, span)| lost != *node || span.until_ms <= history.run.end_ms);
+    let has_majority = 2 * members.iter().filter(is_left).count() > members.len();
+    if has_majority { another_leads(history, evidence) } else { check_basics(history, evidence) }
+}
+
 /// Only a leader takes a command, and all members apply it in time.
 pub fn serves(history: &History<Changing>, evidence: &mut Evidence) -> Verdict {
     takes_or_names_the_leader(history, evidence)?;

@@ -15,7 +15,7 @@ use rand::RngExt;
 use sim::{Fault, Span, When};
 
 use super::{CHANGE_MS, ClientRequest, NODES, Schedule, change_to, request, slow_links, with_members};
-use crate::raft::schedules::{ELECTION_MS, PERMANENT_MS, between, clients_at, cluster_of, n};
+use crate::raft::schedules::{DOUBLE_SPEED_PPM, ELECTION_MS, PERMANENT_MS, between, clients_at, cluster_of, n};
 use crate::raft::voters::Voters;
 use crate::raft::world::Next;
 
@@ -138,6 +138,33 @@ pub fn only_strangers_left(draw: &mut Draw) -> Schedule {
     let entries = [away.into(), clients_at(600).every_ms(20).submit(5)].into_iter().chain(lost).collect();
     let mut schedule = with_members(Voters::first(3), cluster_of(NODES).run_until(lost_ms + 3_300, entries));
     schedule.entries.push(change_to(Voters::first(NODES)).during(1_000..1_800));
+    schedule
+}
+
+/// One of three members is unreachable while another is replaced by n4. Then the leader is lost, and so is the node that
+/// was replaced. Only n4 can win, with the vote of a member that has never heard of it. That member's clock runs twice
+/// as fast, as `raft` allows for a node that can't win.
+///
+/// It looks for a candidate that asks only its own members for votes. Then n4 hears of each term too late, and never
+/// gets ahead.
+pub fn unknown_successor(draw: &mut Draw) -> Schedule {
+    let away_ms = 2_550;
+    let lost_ms = between(draw, 6_850, 6_950);
+    let back_ms = lost_ms + 100;
+    let entries = vec![
+        at(0).drift_clock(n(3), DOUBLE_SPEED_PPM),
+        at(away_ms).isolate_for(n(3), back_ms - away_ms),
+        clients_at(away_ms + 10).submit(1),
+        at(lost_ms).crash(n(1)),
+        at(lost_ms).crash(n(2)),
+    ];
+    let mut schedule =
+        with_members(Voters::first(1), cluster_of(NODES).run_until(back_ms + ELECTION_MS + 100, entries));
+    schedule.entries.extend([
+        change_to(Voters::first(3)).during(450..2_500),
+        change_to(Voters::first(4)).during(2_600..4_650),
+        change_to(Voters::first(4).minus(n(2))).during(4_700..6_750),
+    ]);
     schedule
 }
 

@@ -125,6 +125,7 @@ const TRIGGERED_RUNS: u64 = 50;
 const RESTART_RUNS: u64 = 3;
 const OLD_REQUEST_RUNS: u64 = 3;
 const STREAM_RUNS: u64 = 2;
+const LOST_WRITE_RUNS: u64 = 12;
 
 /// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
@@ -181,7 +182,10 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .random("lost_leaders", runs(12), |draw| lost_leaders(draw, Real, USUAL_READ_PERCENT))
             .random("any_faults", runs(12), |draw| random_faults(draw, Real, &Kind::ANY))
             .testing(REDIRECTS)
-                .random("real_log", runs(6), |draw| random_faults(draw, Real, &[Partition, OneWay, Loss])),
+                .random("real_log", runs(6), |draw| random_faults(draw, Real, &[Partition, OneWay, Loss]))
+            .testing(FRESH_READS)
+                .extreme("unannounced_commit", 2, |draw, _| leaders::unannounced_commit(draw))
+                .extreme("early_lease", 1, |draw, _| leaders::lease_before_the_first_commit(draw)),
 
         promise(SOON, answers_in_time, &[READ])
             .random("no_faults", runs(4), |draw| no_faults(draw, Traffic::MODERATE))
@@ -200,12 +204,14 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .scripted("long_life", runs(1), snapshots::long_life)
             .scripted("many_keys_and_clients", runs(1), snapshots::many_keys_and_clients)
             .scripted("short_reigns", runs(1), leaders::many_short_terms)
-            .random("many_writes", runs(5), many_writes),
+            .random("many_writes", runs(5), many_writes)
+            .extreme("one_client_and_one_key", 1, |draw, _| snapshots::one_client_and_one_key(draw)),
 
         promise("a_replica_lives_on_from_a_state", restored, &[READ, RESTARTED, RESTORED])
             .random("long_life", runs(2), snapshots::long_life_with_many_clients)
             .random("many_writes", runs(8), many_writes)
-            .scripted("restart_of_all_replicas", runs(1), snapshots::restart_of_all_replicas),
+            .scripted("restart_of_all_replicas", runs(1), snapshots::restart_of_all_replicas)
+            .extreme("lost_write", LOST_WRITE_RUNS, |draw, _| snapshots::snapshot_over_a_lost_write(draw)),
 
         promise(ANSWERED, answered, &[READ, NEW_LEADER])
             .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, USUAL_READ_PERCENT))

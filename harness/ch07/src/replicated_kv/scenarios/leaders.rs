@@ -5,7 +5,7 @@
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Entry, Loss, Who};
-use harness::simulation::at;
+use harness::simulation::{at, n};
 use rand::RngExt;
 use shared_log::LEASE_MS;
 use sim::disk::Keep;
@@ -14,7 +14,7 @@ use store::{Operation, Request, RequestId};
 
 use super::super::world::{ClientAction, KEYS, Log};
 use super::traffic::{Traffic, USUAL_READ_PERCENT};
-use super::{Entries, HEAL_MS, LAST_CLIENT, LEADER_BY_MS, Schedule, replica_count, schedule};
+use super::{Entries, HEAL_MS, LAST_CLIENT, LEADER_BY_MS, Schedule, only_read, only_write, replica_count, schedule};
 
 /// For how long the messages of a leader are dropped, so that it is replaced without noticing.
 const MUTE_MS: u64 = 600;
@@ -107,7 +107,7 @@ fn isolate_and_set_clocks_back(at_ms: u64, replicas: usize, entries: &mut Entrie
 }
 
 /// Keeps these replicas away from the log at the start, so that the remaining one leads first.
-fn absent_from_first_election(replicas: &[NodeId]) -> Entry<ClientAction> {
+pub(super) fn absent_from_first_election(replicas: &[NodeId]) -> Entry<ClientAction> {
     at(0).partition_for(replicas, LEADER_BY_MS)
 }
 
@@ -189,5 +189,53 @@ pub fn late_entries(draw: &mut Draw) -> Schedule {
             }
         }
     }
+    schedule
+}
+
+/// A leader acknowledges a write, and crashes before the others know that it is committed. The next leader gets a read,
+/// and a real log confirms that leader just before it commits the leader's first entry.
+///
+/// It looks for a read that waits for a confirmation and for `committed`, but not for `since`. The simulated log can't
+/// show that bug, because each of its confirmations also says that the whole log is committed.
+pub fn unannounced_commit(_: &mut Draw) -> Schedule {
+    const WRITE_AT_MS: u64 = 3 * LEADER_BY_MS;
+    const CRASH_MS: u64 = WRITE_AT_MS + 220;
+    let replicas = 3;
+    let entries = vec![
+        // The entry gets out even if the store holds it back for a while. It is committed when nothing gets out any more.
+        at(WRITE_AT_MS).delay_incoming_for(Who::Leader, 100, 100),
+        at(WRITE_AT_MS).ask(Who::Leader, only_write()),
+        at(WRITE_AT_MS + 90).block_outgoing_for(Who::Leader, CRASH_MS - WRITE_AT_MS),
+        at(CRASH_MS).crash_for(Who::Leader, HEAL_MS - CRASH_MS),
+        // These wait for the next leader. Its first heartbeat gets no reply, so it is confirmed later than the read.
+        at(CRASH_MS + 1).isolate_for(Who::Leader, 25),
+        at(CRASH_MS + 1).ask(Who::Leader, only_read()),
+    ];
+    schedule(Log::Real, replicas, entries, HEAL_MS)
+}
+
+/// As in [`unannounced_commit`], but the next leader has just booted. A real log confirms it as of that boot as soon as
+/// one follower replies, so it has a lease for a while before its first entry is committed.
+///
+/// It looks for the same bug in a store that checks its lease only when a read arrives.
+pub fn lease_before_the_first_commit(_: &mut Draw) -> Schedule {
+    const WRITE_AT_MS: u64 = 480;
+    let replicas = 5;
+    let [old, new] = [n(2), n(3)];
+    let mut entries = vec![
+        // The next leader enters its view alone. After its restart, its reply to the write makes the old one give up.
+        at(100).isolate_for(new, 240),
+        at(340).crash_for(new, WRITE_AT_MS - 341),
+        at(WRITE_AT_MS).ask(old, only_write()),
+        at(WRITE_AT_MS).delay_link_for(new, old, 4, 10),
+        // The write is committed after 10 ms, and the old leader gives up after 14. Only the latter news gets out.
+        at(WRITE_AT_MS + 8).block_outgoing_for(old, 4),
+        at(WRITE_AT_MS + 12).block_for(&[old], &[new], 50),
+        // The new leader is elected after 24 ms, and has the reply of n1 after 34.
+        at(WRITE_AT_MS + 40).ask(new, only_read()),
+    ];
+    entries.extend([n(4), n(5)].map(|follower| at(WRITE_AT_MS + 25).delay_link_for(follower, new, 20, 10)));
+    let mut schedule = schedule(Log::Real, replicas, entries, WRITE_AT_MS + 100);
+    schedule.setup.latency_us = (5_000, 5_000);
     schedule
 }

@@ -146,3 +146,15 @@ pub fn random_faults(draw: &mut Draw, log: Log, kinds: &[Kind]) -> Schedule {
 fn late_copy(request: Request, at_ms: u64) -> Entry<ClientAction> {
     at(at_ms).ask(Who::Leader, ClientAction::Late(request))
 }
+
+/// The only write to the first key, in a run that is about this one write.
+fn only_write() -> ClientAction {
+    let operation = Operation::Put { key: KEYS[0].to_owned(), value: "a ".to_owned() };
+    ClientAction::Ask(Request { id: RequestId { client: 1, number: 1 }, operation })
+}
+
+/// Another client reads the key of the [`only_write`].
+fn only_read() -> ClientAction {
+    let operation = Operation::Get { key: KEYS[0].to_owned() };
+    ClientAction::Ask(Request { id: RequestId { client: 2, number: 1 }, operation })
+}

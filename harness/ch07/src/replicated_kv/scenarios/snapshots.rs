@@ -14,8 +14,9 @@ use store::{Operation, Request, RequestId};
 
 use super::super::contract::{MAX_ENTRIES, WRITE_MS};
 use super::super::world::{ClientAction, KEYS, Log};
+use super::leaders::absent_from_first_election;
 use super::traffic::Traffic;
-use super::{Entries, LAST_CLIENT, LEADER_BY_MS, Schedule, late_copy, replica_count, schedule};
+use super::{Entries, LAST_CLIENT, LEADER_BY_MS, Schedule, late_copy, only_write, replica_count, schedule};
 
 /// The time by which the faults of these runs are over.
 const HEAL_MS: u64 = 3_000;
@@ -215,4 +216,59 @@ pub fn many_keys_and_clients(draw: &mut Draw) -> Schedule {
     let entries = (u16::MAX - (clients - 1)..=u16::MAX).map(write_every_key).collect();
     let all_written_ms = 500;
     schedule(Log::Played, replicas, entries, all_written_ms)
+}
+
+/// One client keeps overwriting one key, so the contract allows a snapshot very few bytes. Its request numbers have gaps,
+/// like those of a client that reads between its writes.
+///
+/// It looks for a record of past writes that grows forever, but is too compact to show in a run with many clients: for
+/// example ranges of request numbers, or a bitmap.
+pub fn one_client_and_one_key(draw: &mut Draw) -> Schedule {
+    const WRITES: usize = 300;
+    const INTERVAL_MS: usize = 12;
+    let replicas = 3;
+    let mut entries = Entries::new();
+    let mut number = 0;
+    for at_ms in (LEADER_BY_MS..).step_by(INTERVAL_MS).take(WRITES) {
+        number += draw.random.random_range(2..=100);
+        let operation = Operation::Put { key: KEYS[0].to_owned(), value: "a ".to_owned() };
+        let request = Request { id: RequestId { client: 1, number }, operation };
+        entries.push(at(at_ms).ask(Who::Leader, ClientAction::Ask(request)));
+    }
+    let all_written_ms = LEADER_BY_MS + (WRITES * INTERVAL_MS) as u64;
+    let mut schedule = schedule(Log::Played, replicas, entries, all_written_ms);
+    schedule.setup.latency_us = (100, 500);
+    schedule
+}
+
+/// A leader is isolated while the others fill the log. It proposes a write just before it returns, and is handed a
+/// snapshot that reaches beyond the index of that proposal, before the client retries. By then it leads again in a later
+/// term, or it is a follower. Whether it knows that it was replaced is up to the log, which flips a coin in each run.
+///
+/// It looks for a write that is reported as done because its index is in a snapshot.
+pub fn snapshot_over_a_lost_write(draw: &mut Draw) -> Schedule {
+    const ISOLATED_MS: u64 = 3 * LEADER_BY_MS;
+    // The log may keep a replaced leader unaware for three leases after its last confirmation.
+    const SOON_MS: u64 = ISOLATED_MS + 2 * LEASE_MS + 40;
+    let leads_again = draw.case(&[true, false, false, false, false, false]);
+    let replicas = 3;
+    let others = [n(2), n(3)];
+    // The log appoints the replicas in turn, and waits a lease for each.
+    let back_ms = if leads_again { SOON_MS + 2 * LEASE_MS + 20 } else { SOON_MS };
+    let heal_ms = back_ms + LEASE_MS;
+    let mut entries = vec![
+        absent_from_first_election(&others),
+        at(ISOLATED_MS).isolate_for(n(1), back_ms - ISOLATED_MS),
+        at(back_ms - 10).ask(n(1), only_write()),
+    ];
+    for client in [2, 3] {
+        let writes = ClientAction::Tour(RequestId { client, number: 1 }, MAX_ENTRIES / 2 + 2);
+        entries.push(at(ISOLATED_MS + LEASE_MS + 10).ask(n(2), writes));
+    }
+    if leads_again {
+        entries.push(at(SOON_MS).partition_for(&others, heal_ms - SOON_MS));
+    }
+    let mut schedule = schedule(Log::Played, replicas, entries, heal_ms);
+    schedule.setup.latency_us = (100, 500);
+    schedule
 }

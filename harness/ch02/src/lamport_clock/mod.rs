@@ -34,7 +34,7 @@ pub use contract::{
 use rules::{AFTER_CRASH, LOCAL, REMOTE, TIED};
 use scenarios::crashes::{self, Overtaking, clocks_set_back};
 use scenarios::sorting::{self, Lists};
-use scenarios::{InFlight, RequestKind, mixed, similar_requests, sparse};
+use scenarios::{InFlight, RequestKind, mixed, similar_requests, skips, sparse};
 use world::Lamport;
 
 type World = Clients<Lamport>;
@@ -175,6 +175,8 @@ fn hard_runs(nodes: Nodes<Lamport>) -> Check<World> {
             .scripted("receipts_land_on_1000", runs(1), |_| clocks_set_back(crashes::receipts_land_on(1_000)))
             .scripted("receipts_land_on_1024", runs(1), |_| clocks_set_back(crashes::receipts_land_on(1_024)))
             .random("mixed_with_crashes", runs(2), |draw| mixed(draw, Crashes::Anywhere))
+            .extreme("restart_before_the_last_event", 1, |_, _| skips::restart_before_the_last_event())
+            .extreme("small_steps", 3, |draw, _| skips::small_steps(draw))
             .extremes(&world::allowed(), Counts::USUAL)
             .triggered(&world::allowed(), 20, Schedules::Own)
             .clock_resets(&world::allowed(), 8, Schedules::Own)

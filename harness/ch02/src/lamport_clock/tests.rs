@@ -8,7 +8,7 @@ use sim::disk::Keep;
 use super::contract::MAX_EVENTS_IN_ALL;
 use super::scenarios::crashes::{self, Overtaking};
 use super::scenarios::setup::Schedule;
-use super::scenarios::{self, InFlight, RequestKind, sorting};
+use super::scenarios::{self, InFlight, RequestKind, skips, sorting};
 use crate::traffic::{Ask, Crashes};
 
 /// The most events that a run with these requests can have, whatever its faults are.
@@ -64,6 +64,8 @@ const GENERATORS: &[fn(&mut Draw) -> Schedule] = &[
     |_| crashes::block_lives(),
     |_| crashes::empty_lives(),
     |_| crashes::slow_lives(),
+    |_| skips::restart_before_the_last_event(),
+    skips::small_steps,
     sorting::in_one_life,
 ];
 

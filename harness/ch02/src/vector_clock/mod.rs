@@ -228,6 +228,7 @@ fn hard_runs(nodes: Nodes<Vectors>, crashes: &Search) -> Check<World> {
             .scripted("flood", runs(1), |_| scenarios::flood(Flood { nodes: 2, messages: 270 }))
             .scripted("crashing_crowd", runs(1), scenarios::crashing_crowd)
             .random("mixed_with_crashes", runs(5), |draw| mixed(draw, Crashes::Anywhere))
+            .extreme("after_most_restarts", 1, |_, _| scenarios::after_most_restarts())
             .extremes(&world::allowed(), Counts::USUAL)
             .triggered(&world::allowed(), 20, Schedules::Own)
             .clock_resets(&world::allowed(), 8, Schedules::Own)

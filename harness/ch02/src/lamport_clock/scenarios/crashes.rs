@@ -38,7 +38,7 @@ pub fn clocks_set_back(mut schedule: Schedule) -> Schedule {
 }
 
 /// Every message takes exactly a millisecond, so that a scenario decides the order of arrivals.
-const FIXED_LATENCY_US: (u64, u64) = (1_000, 1_000);
+pub(super) const FIXED_LATENCY_US: (u64, u64) = (1_000, 1_000);
 
 /// The node crashes just before its nth sync, and only a part of the first unsynced write reaches the disk.
 fn torn_write(node: NodeId, nth_sync: u32) -> Entry<Request> {

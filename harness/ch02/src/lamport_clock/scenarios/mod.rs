@@ -2,6 +2,7 @@
 //!
 //! - [`messages`]: events and messages, on a good or a bad network.
 //! - [`crashes`]: runs in which the contents of a node's disk matter.
+//! - [`skips`]: runs in which a time gets far ahead of what a node has last saved.
 //! - [`sorting`]: runs in which nodes sort timestamps.
 //! - [`ordinary`]: a steady stream of requests.
 
@@ -9,6 +10,7 @@ pub mod crashes;
 mod messages;
 pub mod ordinary;
 pub mod setup;
+pub mod skips;
 pub mod sorting;
 
 pub use messages::*;

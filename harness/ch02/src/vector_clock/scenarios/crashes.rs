@@ -20,9 +20,9 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Pick, When};
 
-use super::super::contract::{MAX_NODES, Request};
+use super::super::contract::{MAX_CRASHES, MAX_NODES, Request};
 use super::setup::{DISTANT_IDS, HOP_MS, Schedule, only_distant_ids, run_until, short_run};
-use crate::traffic::entries::{ask_at, first_nodes};
+use crate::traffic::entries::{ask_at, first_nodes, restarts_in_a_row};
 use crate::traffic::{self, Ask, BUSY_MS, Entry};
 
 /// When the messages of [`crowd`] have arrived, and also the messages that pass on their vectors.
@@ -211,6 +211,24 @@ pub fn far_ahead() -> Schedule {
         ]);
     }
     run_until(2 * HOP_MS, NODES, entries)
+}
+
+/// The first node restarts as often as it may, with an event in each life, so its skips add up. Then its count travels
+/// to the second node, on to the third, and back. The other two restart before they pass it on. Finds counts that have
+/// too few bits in a message, or on the disk of another node.
+pub fn after_most_restarts() -> Schedule {
+    const NODES: usize = 3;
+    // A node that sends only what has changed on a link has a small count to begin with.
+    let mut entries = vec![ask_at(1).tell(n(1), n(2))];
+    entries.extend(restarts_in_a_row(n(1), HOP_MS, MAX_CRASHES));
+    entries.push(at(HOP_MS + 2).ask_repeatedly(n(1), Ask::Happen, MAX_CRASHES, 4));
+    let mut now_ms = HOP_MS + 4 * MAX_CRASHES;
+    entries.push(ask_at(now_ms).tell(n(1), n(2)));
+    for (node, next) in [(n(2), n(3)), (n(3), n(1))] {
+        now_ms += HOP_MS + 5;
+        entries.extend([at(now_ms - 5).crash_for(node, 1), ask_at(now_ms).tell(node, next)]);
+    }
+    run_until(now_ms, NODES, entries)
 }
 
 /// Two nodes are busy for nearly two minutes. They crash when they sync several writes at once, so a rare compaction

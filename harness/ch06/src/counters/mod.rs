@@ -164,7 +164,8 @@ fn node_table(nodes: Nodes<Counting>) -> Table<Counting> {
                 last_changes(draw, four_changes, Faults::Network, partition_until_ms)
             })
             .search("partitions", values::<_, Agreed>(nodes, small::partitions))
-            .repeated_if(CLOSE_CALL, "luck", luck::RUNS, |_| network::race()),
+            .repeated_if(CLOSE_CALL, "luck", luck::RUNS, |_| network::race())
+            .timed("loss_until_a_timer", 2, network::loss_until_a_timer),
 
         promise(CRASH, nothing_is_lost, &[SURVIVED, RESTARTED])
             .scripted("five_streams", runs(1), crashes::five_streams)
@@ -186,6 +187,7 @@ fn node_table(nodes: Nodes<Counting>) -> Table<Counting> {
             .search("crashes", values::<_, Kept>(nodes, small::crashes))
             .search("taken_back", values::<_, Kept>(nodes, small::taken_back))
             .search("long_life", values::<_, Kept>(nodes, small::long_life))
+            .extreme("zeros_before_a_restart", 4, |draw, _| crashes::zeros_before_a_restart(draw))
             .testing(ANSWERS)
                 .random("any_faults", runs(3), crashes::any_faults)
                 .search("crashes", exhaustive(nodes, small::crashes, AnswersAlone::default)),

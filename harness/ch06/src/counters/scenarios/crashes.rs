@@ -50,6 +50,28 @@ pub fn clock_set_back(_: &mut Draw) -> Schedule {
     schedule.heal_at_ms(RESTART_MS + 10)
 }
 
+/// n1 makes some changes by 0, and has time to spread them. Then it restarts, and makes a real change before it hears
+/// from n2. Finds nodes that give a change by 0 a version without saving it, so that the real change has an old version.
+pub fn zeros_before_a_restart(draw: &mut Draw) -> Schedule {
+    const ZEROS_MS: u64 = 10;
+    const RESTART_MS: u64 = 2_100;
+    const HEAL_MS: u64 = RESTART_MS + 10;
+    let mut cases = draw.cases();
+    // A request's number decides whether it counts up or down by 0. The last two of three count up, and the last two of
+    // seven count down.
+    let zeros = cases.next(&[3, 7]);
+    // One design spreads a change only when its peer asks, and another saves everything whenever it hears from its peer.
+    let unheard_from_ms = cases.next(&[RESTART_MS - 20, 0]);
+
+    let mut schedule = ReplicaRun::with_nodes(2);
+    schedule.fault(at(unheard_from_ms).block_for(&[n(2)], &[n(1)], HEAL_MS - unheard_from_ms));
+    schedule.fault(at(RESTART_MS).crash_for(n(1), BRIEF_DOWNTIME_MS));
+    schedule.at_ms(3).change(n(1), By(5));
+    schedule.at_ms(ZEROS_MS).repeat(n(1), Ask::Change(By(0)), Repeat::burst(zeros));
+    schedule.at_ms(RESTART_MS + 5).change(n(1), By(-2));
+    schedule.heal_at_ms(HEAL_MS)
+}
+
 /// Crashes tear n1's second and third sync, and n1 restarts once more before its last change. Finds recovery that copes
 /// with only one torn record in its log.
 pub fn torn_twice(_: &mut Draw) -> Schedule {

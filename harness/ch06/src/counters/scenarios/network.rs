@@ -1,8 +1,11 @@
 //! Scenarios in which the messages between the counter's nodes are lost, duplicated, delayed or reordered.
 
+use std::cmp::Reverse;
+
 use harness::exercise::Draw;
 use harness::processes::{Run, variety};
 use harness::simulation::{at, message, n};
+use sim::wait::Wait;
 use sim::{Fault, Pick, Random, Span};
 
 use super::Schedule;
@@ -46,6 +49,29 @@ pub fn any_size(draw: &mut Draw) -> Schedule {
 /// in time only with luck.
 pub fn race() -> Schedule {
     schedules::race(|node| By(10_i64.pow(node.index() as u32)))
+}
+
+/// n1 makes a change, and all messages are lost until just after one of the two nodes has begun its longest wait. Then
+/// every message takes as long as it may. Finds a period or a backoff that leaves no time for the messages to arrive.
+pub fn loss_until_a_timer(draw: &mut Draw, waits_in: &dyn Fn(&Schedule) -> Vec<Wait>) -> Schedule {
+    const CHANGE_MS: u64 = 3;
+    /// A backoff that doubles has reached its cap by then.
+    const MAX_LOSS_MS: u64 = 10_000;
+    const SLOWEST_LATENCY_US: (u64, u64) = (10_000, 10_000);
+    // In one design the node with the change sends it, and in another its peer asks for it.
+    let watched = draw.case(&[n(1), n(2)]);
+    let loss_until = |heal_ms: u64| {
+        let mut schedule = ReplicaRun::with_nodes(2);
+        schedule.fault(at(CHANGE_MS).lose_messages_for(100, heal_ms - CHANGE_MS));
+        schedule.at_ms(CHANGE_MS).change(n(1), By(5));
+        let mut schedule = schedule.heal_without_early_read_at_ms(heal_ms);
+        schedule.setup.latency_us = SLOWEST_LATENCY_US;
+        schedule
+    };
+    let mut waits = waits_in(&loss_until(MAX_LOSS_MS));
+    waits.retain(|wait| wait.node == watched && (CHANGE_MS..MAX_LOSS_MS).contains(&wait.from_ms));
+    let longest = waits.iter().min_by_key(|wait| (Reverse(wait.for_ms), wait.from_ms));
+    loss_until(longest.map_or(MAX_LOSS_MS, |wait| wait.from_ms + 1))
 }
 
 /// A node makes three changes, and the messages about the last one overtake those about the second. Finds nodes that

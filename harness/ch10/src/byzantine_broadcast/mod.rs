@@ -101,7 +101,8 @@ fn table(nodes: Nodes<Broadcasting>) -> Table<Broadcasting> {
             .random("rumours", runs(13), short::rumours)
             .scripted("threshold", runs(14), thresholds::large_clusters)
             .search("half_truths", exhaustive(nodes, searches::half_truths, delivery))
-            .search("two_faces", exhaustive(nodes, searches::two_faces, delivery)),
+            .search("two_faces", exhaustive(nodes, searches::two_faces, delivery))
+            .extreme("no_echoes_left", 16, |draw, _| thresholds::no_echoes_left(draw)),
 
         promise(NO_FORGERY, rules::no_forgery, &[CONTRADICTED])
             .invariant()
@@ -126,6 +127,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Table<Broadcasting> {
                 .random("rumours", runs(8), short::slow_rumours)
                 .random("more_half_hearted", runs(40), short::half_hearted)
                 .search("false_names", exhaustive(nodes, searches::false_names, delivery))
+                .extreme("ready_before_any_reason_to_echo", 3, |draw, _| thresholds::ready_before_any_reason_to_echo(draw))
             .testing(DELIVERED_ONCE)
                 .random("rumours", runs(8), changed(duplicated, short::rumours))
                 .search("half_truths", exhaustive(nodes, searches::half_truths, DeliveredOnce::default)),

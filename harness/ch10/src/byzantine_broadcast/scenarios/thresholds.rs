@@ -8,9 +8,11 @@ use harness::processes::Who;
 use harness::simulation::{at, n};
 use sim::{Pick, Random};
 
-use super::building_blocks::{Entries, FIXED_LATENCY_US, MAX_DELAY_MS, Run, START_MS, Schedule, with_liars};
+use super::building_blocks::{
+    Entries, FIXED_LATENCY_US, MAX_DELAY_MS, Run, START_MS, Schedule, correct_nodes, request_at, with_liars,
+};
 use super::lies::{Lie, RIVAL, VALUE, full_support, lies_about_first, obvious_lies};
-use crate::byzantine_broadcast::contract::Broadcast;
+use crate::byzantine_broadcast::contract::{Ask, Broadcast, SOON_MS, Value};
 use crate::byzantine_broadcast::world::Action;
 
 /// The point at which the votes end.
@@ -60,6 +62,49 @@ pub fn large_clusters(draw: &mut Draw) -> Schedule {
     let tally = cases.next(&TALLIES);
     let faults = cases.next(&[2, 3, 4]);
     tally.schedule(faults)
+}
+
+/// The origin first makes every correct node echo: most of them one value, and the others a rival. The liars' echoes then
+/// make f or f + 1 nodes ready, and their readies go only to n1. So n1 is one `Ready` short, or has just enough.
+///
+/// A node may also echo because of the votes of others, or take a `Ready` or an `Init` for an `Echo`. In a [`Tally`] such
+/// extra echoes make every node ready. Here no node has an echo left, so wrong thresholds for `Ready` show in any design.
+pub fn no_echoes_left(draw: &mut Draw) -> Schedule {
+    let mut cases = draw.cases();
+    let faults = cases.next(&[1, 2, 3, 4]);
+    let ready_nodes = cases.next(&[faults, faults + 1]);
+    // These are the fewest that the liars can make a quorum of, and the most that are no quorum without them.
+    let supporters = cases.next(&[faults + 1, 2 * faults]);
+    let mut inits = vec![Lie::Init(RIVAL); 2 * faults + 1];
+    inits[..supporters].fill(Lie::Init(VALUE));
+    let mut votes = vec![Lie::Echo(VALUE); ready_nodes];
+    votes[0] = Lie::EchoAndReady(VALUE);
+
+    let setup = Run { latency_us: FIXED_LATENCY_US, ..with_liars(faults) };
+    let origin = n(setup.nodes);
+    let mut entries = lies_about_first(&setup, origin, &inits, START_MS);
+    entries.extend(lies_about_first(&setup, origin, &votes, START_MS + 1));
+    Schedule { setup, entries }
+}
+
+/// n1 is asked to broadcast. The liars' echoes make n2 ready, and its `Ready` and theirs make n3 ready. Until then n3
+/// hears from no other correct node, so it has no reason to echo. The others have too few readies, and need that echo.
+/// Finds nodes that don't echo once they are ready, even if they also echo what f + 1 nodes have echoed.
+pub fn ready_before_any_reason_to_echo(draw: &mut Draw) -> Schedule {
+    /// Longer than even the slowest code takes to make n3 ready.
+    const DELAY_MS: u64 = SOON_MS + 100;
+    // With one liar, the readies of n2 and n3 would be enough for the others.
+    let faults = draw.case(&[2, 3, 4]);
+    let run = with_liars(faults);
+    let lies = [Lie::Nothing, Lie::Echo(VALUE), Lie::Ready(VALUE)];
+    let mut entries = vec![request_at(START_MS, n(1), Ask { number: 1, value: Value(VALUE) })];
+    entries.extend(lies_about_first(&run, n(1), &lies, START_MS));
+    for from in correct_nodes(&run).into_iter().filter(|node| ![n(2), n(3)].contains(node)) {
+        entries.push(at(0).delay_link_for(from, n(3), DELAY_MS, DELAY_MS));
+    }
+    // The last 50 ms are a margin for the ordinary latency.
+    let heal_ms = 2 * DELAY_MS + 50;
+    Schedule { setup: Run { latency_us: FIXED_LATENCY_US, heal_ms, end_ms: heal_ms + 2 * SOON_MS, ..run }, entries }
 }
 
 /// The liars give themselves away to n1, both before and after they vote. Finds nodes that lower their quorums once

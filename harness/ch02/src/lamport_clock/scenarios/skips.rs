@@ -40,7 +40,7 @@ struct Steps {
 }
 
 /// Smaller steps stay below more thresholds, and larger ones add up to more. If each event adds one, n1 gets about
-/// 2,200, 3,600 and 4,000 ahead. The first case nearly reaches the limit on messages, and the others that on all events.
+/// 2,200, 3,600 and 4,000 ahead. The first case is close to the limit on messages, the others to that on events.
 const STEPS: [Steps; 3] = [
     Steps { own_events: 850, messages: 115, events_between: 3 },
     Steps { own_events: 680, messages: 98, events_between: 9 },

@@ -51,7 +51,7 @@ pub fn clock_set_back(_: &mut Draw) -> Schedule {
 }
 
 /// n1 makes some changes by 0, and has time to spread them. Then it restarts, and makes a real change before it hears
-/// from n2. Finds nodes that give a change by 0 a version without saving it, so that the real change has an old version.
+/// from n2. Finds nodes that give a change by 0 a version without saving it, so the real change has an old version.
 pub fn zeros_before_a_restart(draw: &mut Draw) -> Schedule {
     const ZEROS_MS: u64 = 10;
     const RESTART_MS: u64 = 2_100;
@@ -60,7 +60,7 @@ pub fn zeros_before_a_restart(draw: &mut Draw) -> Schedule {
     // A request's number decides whether it counts up or down by 0. The last two of three count up, and the last two of
     // seven count down.
     let zeros = cases.next(&[3, 7]);
-    // One design spreads a change only when its peer asks, and another saves everything whenever it hears from its peer.
+    // One design spreads a change only when its peer asks, and another saves everything whenever a message arrives.
     let unheard_from_ms = cases.next(&[RESTART_MS - 20, 0]);
 
     let mut schedule = ReplicaRun::with_nodes(2);

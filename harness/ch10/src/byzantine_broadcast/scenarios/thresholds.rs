@@ -64,11 +64,12 @@ pub fn large_clusters(draw: &mut Draw) -> Schedule {
     tally.schedule(faults)
 }
 
-/// The origin first makes every correct node echo: most of them one value, and the others a rival. The liars' echoes then
-/// make f or f + 1 nodes ready, and their readies go only to n1. So n1 is one `Ready` short, or has just enough.
+/// The origin first makes every correct node echo: most of them one value, and the others a rival. The liars' echoes
+/// then make f or f + 1 nodes ready, and their readies go only to n1. So n1 is one `Ready` short, or has just enough.
 ///
-/// A node may also echo because of the votes of others, or take a `Ready` or an `Init` for an `Echo`. In a [`Tally`] such
-/// extra echoes make every node ready. Here no node has an echo left, so wrong thresholds for `Ready` show in any design.
+/// A node may also echo because of the votes of others, or take a `Ready` or an `Init` for an `Echo`. In a [`Tally`]
+/// such extra echoes make every node ready. Here no node has an echo left, so wrong thresholds for `Ready` show in any
+/// design.
 pub fn no_echoes_left(draw: &mut Draw) -> Schedule {
     let mut cases = draw.cases();
     let faults = cases.next(&[1, 2, 3, 4]);

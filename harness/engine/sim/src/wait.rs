@@ -43,3 +43,16 @@ impl Waits {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn messages_that_leave_together_end_one_silence() {
+        let node = NodeId::new(1);
+        let mut waits = Waits::new(2);
+        [5_000, 5_000, 305_400, 305_400].into_iter().for_each(|at_us| waits.record_message(node, at_us));
+        assert_eq!(waits.all, [Wait { node, from_ms: 5, for_ms: 300 }]);
+    }
+}

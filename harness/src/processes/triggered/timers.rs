@@ -216,3 +216,6 @@ pub(crate) fn requests_before_a_timer<X: Workload>(
     schedule.setup.end_ms += outage.until_ms.saturating_sub(from_ms + (count - 1) * every_ms);
     with_outage(schedule, outage)
 }
+
+#[cfg(test)]
+mod tests;

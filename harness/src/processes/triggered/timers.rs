@@ -112,8 +112,8 @@ impl<X: Workload> ScheduleGenerator<X> {
             victim if form == 1 || bounds.crashes[victim.index()] == 0 => Outage::Partition(victim),
             victim => Outage::Crash(victim),
         };
-        // The first rounds of the request may get through.
-        let rounds = random.weighted(&[(3, 0), (1, 1), (1, 2), (1, 3)]);
+        // The first rounds of the request may get through. A blackout lets none, so that some request is sure to wait.
+        let rounds = if form == 0 { 0 } else { random.weighted(&[(2, 0), (1, 1), (1, 2), (1, 3)]) };
         let start_ms = request_ms.unwrap_or(0) + rounds * latency_ms(&schedule.setup);
         let start_ms = start_ms.clamp(bounds.from_ms, bounds.busy_until_ms - 1);
         let ending_at = |end_ms| {

@@ -122,7 +122,8 @@ fn table(nodes: Nodes<Store>) -> Table<Store> {
 
         promise(CRASHES, rules::safety, &[READ, RESTARTED])
             .random("crashes", runs(16), |draw| without_sweeps(mixed::crashes_and_sweeps(draw)))
-            .search("write_and_read", isolated(|| small::write_and_read(About::Crashes))),
+            .search("write_and_read", isolated(|| small::write_and_read(About::Crashes)))
+            .extreme("status_before_the_lock", 2, |draw, _| late::status_before_the_lock(draw)),
 
         promise(LATE_COPIES, rules::nothing_comes_back, &[READ, ABORTED, DUPLICATED])
             .random("copies", runs(12), |draw| without_sweeps(late::late_copies(draw)))
@@ -132,7 +133,8 @@ fn table(nodes: Nodes<Store>) -> Table<Store> {
             .scripted("long_read", runs(1), |draw| late::long_history(draw, HistoryKind::LongRead))
             .scripted("many_keys", runs(1), |draw| late::long_history(draw, HistoryKind::ManyKeys))
             .scripted("only_aborts", runs(2), |draw| late::long_history(draw, HistoryKind::OnlyAborts))
-            .random("many_transactions", runs(2), |draw| late::long_history(draw, HistoryKind::Mixed)),
+            .random("many_transactions", runs(2), |draw| late::long_history(draw, HistoryKind::Mixed))
+            .extreme("scattered_aborts", 1, |draw, _| late::scattered_aborts(draw)),
 
         promise(ISOLATED, rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
             .partial_invariant(rules::safety)

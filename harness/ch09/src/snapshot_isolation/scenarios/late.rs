@@ -104,6 +104,59 @@ pub fn a_day_later(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// A reader has a writer aborted whose primary lock has not arrived yet. The shard of the primary restarts, and then
+/// gets a retry of that lock. Finds a `status` whose abort is durable only if it removes a lock.
+pub fn status_before_the_lock(draw: &mut Draw) -> Schedule {
+    /// With a fixed latency, the times of all messages are known: shards answer at once.
+    const LATENCY_MS: u64 = 5;
+    const WRITER_MS: u64 = 100;
+    /// The writer has read its two keys by then. From then on it sends the lock of `x` every 50 ms.
+    const LOCKS_MS: u64 = WRITER_MS + 4 * LATENCY_MS;
+    /// The last of those locks that is lost.
+    const LAST_LOST_MS: u64 = LOCKS_MS + LOCK_MS + 100;
+    let has_a_version = draw.case(&[false, true]);
+    let mut builder = TransactionsBuilder::with_shards(2);
+    let shard_of_x = n(1);
+    if has_a_version {
+        builder.request(START_MS, writer(&[X]));
+    }
+    builder.request(WRITER_MS, writer(&[X, Y]));
+    let outage = Span::new(LOCKS_MS - LATENCY_MS, LAST_LOST_MS + 2 * LATENCY_MS);
+    builder.fault(Fault::OneWay { from: vec![builder.coordinators()], to: vec![shard_of_x], span: outage });
+    // The reader meets the lock of `y`, and has the writer's status after two round trips.
+    let reader_ms = LAST_LOST_MS + LATENCY_MS;
+    builder.request(reader_ms, reader(&[Y]));
+    builder.fault(at(reader_ms + 5 * LATENCY_MS).keeping(Keep::Nothing).crash_for(shard_of_x, RESTART_MS));
+    let mut schedule = builder.build(draw, LAST_LOST_MS + 100);
+    schedule.setup.latency_us = (LATENCY_MS * 1_000, LATENCY_MS * 1_000);
+    schedule
+}
+
+/// Many writers begin at random times, and then all want the same lock. All but one are aborted, and a sweep makes the
+/// shard forget them. No encoding of their starts fits into its spare bytes, so this finds a shard that stores old
+/// aborts compactly and never deletes them.
+pub fn scattered_aborts(draw: &mut Draw) -> Schedule {
+    // Each gap takes six bits to store, so all of them take 192 bytes. A shard with one key has 128 to spare.
+    const WRITERS: usize = 256;
+    const MAX_GAP_MS: u64 = 64;
+    /// The writers lock one after another, so that few requests are open at a time.
+    const LOCK_INTERVAL_MS: u64 = 5;
+    let mut builder = TransactionsBuilder::with_shards(1);
+    let first_lock_ms = START_MS + WRITERS as u64 * MAX_GAP_MS;
+    let mut at_ms = START_MS;
+    let mut lock_ms = first_lock_ms;
+    for _ in 0..WRITERS {
+        builder.request(at_ms, writer(&[X]).locking_after_ms(lock_ms - at_ms));
+        at_ms += draw.random.random_range(1..=MAX_GAP_MS);
+        lock_ms += LOCK_INTERVAL_MS;
+    }
+    // The final read and the sweep follow this reader, and so all locks.
+    builder.request(lock_ms, reader(&[X]));
+    let mut schedule = builder.build_without_faults(draw);
+    append_sweep(&mut schedule);
+    schedule
+}
+
 /// The transactions of a [`long_history`].
 #[derive(Clone, Copy)]
 pub enum HistoryKind {

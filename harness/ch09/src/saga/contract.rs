@@ -34,6 +34,9 @@ pub const GUARDS: usize = 3;
 /// How many trips a run may have. All of them may be open at once.
 pub const TRIPS: usize = 12;
 
+/// How many trips a run without faults may have in stage 6, in place of [`TRIPS`].
+pub const LONG_RUN_TRIPS: usize = 600;
+
 /// How many legs a trip may have.
 pub const LEGS: usize = 4;
 
@@ -103,6 +106,7 @@ pub const SETTLED_BYTES: usize = 64;
 ///
 /// - **Small disks.** [`SETTLE_MS`] after the last fault and the last request, every disk is small again. It has at
 ///   most [`SETTLED_RECORDS`] records, and at most [`SETTLED_BYTES`] besides one copy of its guard's [`Service`].
+/// - **Finished trips are deleted.** Disks become that small even after a long run with [`LONG_RUN_TRIPS`] trips.
 /// - **Every promise holds under all faults.** The runs reach every limit of the stages before. Two small agencies with
 ///   one trip are also searched for runs in which up to three things go wrong.
 ///
@@ -124,6 +128,8 @@ pub const SETTLED_BYTES: usize = 64;
 ///    count together, including torn ones.
 /// 8. **Your design.** The messages are yours to design, and any node may send to any other. Retries 50 ms apart are
 ///    never too many.
+/// 9. **Long runs.** Only a run without faults may have more than [`TRIPS`] trips. Its requests may go on for a minute,
+///    and at most [`TRIPS`] of them come within any [`ANSWER_MS`].
 pub trait SagaCoordinator: Process<Config = (), Input = Trip, Output = Answer> {}
 // ANCHOR_END: coordinator
 

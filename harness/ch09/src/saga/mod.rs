@@ -116,11 +116,13 @@ fn table(nodes: Nodes<Agency>) -> Table<Agency> {
             .scripted("lost_replies", runs(3), first_steps::lost_replies)
             .scripted("failing_cancellation", runs(1), first_steps::failing_cancellation)
             .scripted("late_request", runs(1), first_steps::late_request)
-            .random("no_crashes", runs(20), without_crashes(mixed::anything)),
+            .random("no_crashes", runs(20), without_crashes(mixed::anything))
+            .requests_before_timers(scenarios::ordinary::AFTER_A_LOSS, 6),
 
         promise(titles::DISKS, rules::disks, with_restarts)
             .scripted("crash_loop", runs(8), races::crash_loop)
             .random("crowd", runs(32), mixed::crowd)
+            .extreme("long_run", 1, |draw, _| mixed::long_run(draw))
             .late_duplicates_in(&scenarios::allowed(), 40, mixed::one_after_another),
 
         promise("all_of_this_holds_whatever_fails", rules::everything, with_restarts)

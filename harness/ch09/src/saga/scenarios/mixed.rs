@@ -3,15 +3,17 @@
 //! The terms *leg* and *guard* are defined in `saga/mod.rs`.
 
 use harness::exercise::Draw;
+use harness::simulation::{Timeline, n};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Pick, Span};
 
 use super::builder::{AgencyBuilder, START_MS, Schedule};
 use crate::saga::calls::Action;
-use crate::saga::contract::{FAULTS_END_MS, LEGS, TRIPS};
+use crate::saga::contract::{ANSWER_MS, FAULTS_END_MS, LEGS, LONG_RUN_TRIPS, SETTLE_MS, TRIPS};
 use crate::saga::world::journal::{IN_STOCK, SOLD_OUT};
-use crate::saga::world::route::leg;
+use crate::saga::world::route::{Route, leg};
+use crate::saga::world::{Agency, Ask, coordinator};
 
 /// A kind of fault, and the probability that a run has it.
 type FaultKind = (fn(&mut AgencyBuilder), f64);
@@ -124,6 +126,21 @@ pub fn one_after_another(draw: &mut Draw) -> Schedule {
     }
     builder.extend_faults_until(builder.last_request_ms + gap_ms);
     builder.build()
+}
+
+/// A long run without faults, in which a random half of the trips is refused. Finds a node that never deletes finished
+/// trips: even one bit for each is more than a small disk may hold.
+pub fn long_run(draw: &mut Draw) -> Schedule {
+    const GAP_MS: u64 = ANSWER_MS / TRIPS as u64 + 1;
+    let guard = n(2);
+    let last_ms = START_MS + (LONG_RUN_TRIPS as u64 - 1) * GAP_MS;
+    let mut timeline = Timeline::<Agency>::new(2, Vec::new());
+    timeline.at_ms(0).end_faults();
+    for (id, at_ms) in (1..).zip((START_MS..=last_ms).step_by(GAP_MS as usize)) {
+        let route = Route { legs: vec![leg(guard, draw.random.pick(&[IN_STOCK, SOLD_OUT]))], pivot: 0 };
+        timeline.at_ms(at_ms).ask(coordinator(), Ask::Trip(route.with_id(id)));
+    }
+    timeline.end_at_ms(last_ms + SETTLE_MS)
 }
 
 /// Random trips meet random faults. Finds mistakes in retries and recovery that take several faults to show.

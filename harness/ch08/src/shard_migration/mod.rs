@@ -60,6 +60,7 @@ const SAYS_NOT_MINE: &str = "who_does_not_serve_says_so";
 const MOVE_LOSES_NOTHING: &str = "a_move_loses_nothing";
 const ONCE: &str = "a_request_takes_effect_once";
 const ONE_GROUP: &str = "a_shard_has_one_group";
+const DURABLE: &str = "a_crash_loses_nothing";
 const LATE_COPIES: &str = "late_copies_change_nothing";
 const STAYS: &str = "what_stays_is_not_disturbed";
 const QUICK_MOVE: &str = "a_move_is_quick";
@@ -93,14 +94,15 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
             .invariant()
             .random("one_move_at_a_time", runs(6), fault_free::one_move_at_a_time),
 
-        promise("a_crash_loses_nothing", rules::nothing_lost, &[READ, MOVED, RESTARTED])
+        promise(DURABLE, rules::nothing_lost, &[READ, MOVED, RESTARTED])
             .scripted("crash_in_a_compaction", runs(3), faults::crash_in_a_compaction)
             .random("crashes", runs(37), |draw| with_faults(draw, &[Crash]))
             .search("crash_in_a_move", linearizable(searches::crash))
             .search("retry_after_a_crash", linearizable(searches::retry_after_a_crash))
             .search("delayed_writes", linearizable(searches::delayed_writes))
             .search("put_that_changes_nothing", linearizable(searches::put_that_changes_nothing))
-            .search("recovery", recovery(|| searches::recovery(searches::ONE_CRASH))),
+            .search("recovery", recovery(|| searches::recovery(searches::ONE_CRASH)))
+            .extreme("crash_on_return", 4, |draw, _| faults::crash_on_return(draw)),
 
         promise(LATE_COPIES, rules::unchanged, &[READ, MOVED, DUPLICATED])
             .random("back_and_forth", runs(6), faults::back_again)
@@ -127,7 +129,8 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
 
         promise(NOTHING_LEFT, rules::nothing_left, &[READ, MOVED])
             .scripted("many_moves", runs(1), fault_free::many_moves)
-            .random("much_data", runs(2), faults::much_data),
+            .random("much_data", runs(2), faults::much_data)
+            .extreme("long_history", 3, |draw, _| fault_free::long_history(draw)),
 
         promise(RECOVERS, rules::recovers, &[READ, MOVED])
             .random("any_faults", runs(29), |draw| {
@@ -147,7 +150,8 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
             .testing(ONE_GROUP)
                 .random("moves_on_a_bad_network", runs(6), |draw| with_faults(draw, &[Delay, Loss, Partition]))
             .testing(RECOVERS)
-                .random("lost_messages", runs(10), |draw| with_faults(draw, &[Loss, OneWay, Partition])),
+                .random("lost_messages", runs(10), |draw| with_faults(draw, &[Loss, OneWay, Partition]))
+                .requests_before_timers(scenarios::ordinary::DURING_A_MOVE, 6),
 
         check("the_earlier_promises_hold_through_crashes", &[READ, MOVED, RESTARTED])
             .testing(SAYS_NOT_MINE)

@@ -140,7 +140,7 @@ pub fn first_assignment(groups: usize) -> Assignment<NodeId> {
 
 /// The time between two assignments of an [`Event::Exchange`]. It is a little more than a message takes, so a shard can
 /// arrive before it has to leave again.
-const EXCHANGE_INTERVAL_MS: u64 = 15;
+pub const EXCHANGE_INTERVAL_MS: u64 = 15;
 
 /// A decision of the controller. Those with the same time are published together.
 struct Change {
@@ -226,6 +226,7 @@ impl Workload for Moving {
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
+    const DURABLE: &[&str] = &[super::DURABLE];
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
     fn replace_odd_values(asks: Vec<&mut Event>) {

@@ -13,10 +13,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use explore::{Evidence, Verdict, Violation};
 use harness::processes::{self, Fact, TimedFact};
 use render::explain::thousands;
+use sim::Lane;
 use store::{RequestId, Shard};
 
 use super::RECOVERS;
-use super::contract::{Answer, Input, Outcome};
+use super::contract::{Answer, Input, Outcome, PATIENCE_MS};
 use super::world::Moving;
 use availability::stays;
 use groups::Groups;
@@ -63,10 +64,35 @@ pub fn unchanged(history: &History, evidence: &mut Evidence) -> Verdict {
     stays(history)
 }
 
-/// In the end every shard is served by its owner, and every client has its answer.
+/// Every shard is served by its owner in time, and in the end every client has its answer.
 pub fn recovers(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(history, evidence);
-    in_the_end(history)
+    in_the_end(history)?;
+    served_in_time(history)
+}
+
+/// Checks the shards at the deadline of the recovery. A run may go on after it, because clients keep asking.
+fn served_in_time(history: &History) -> Verdict {
+    let last_news = history.facts.iter().rfind(|observed| matches!(observed.fact, Fact::Asked(Input::News(_))));
+    let due_ms = history.due_ms(last_news.map_or(0, TimedFact::at_ms), PATIENCE_MS);
+    let by_then = &history.facts[..history.facts.partition_point(|observed| observed.at_ms() <= due_ms)];
+    let mut groups = Groups::default();
+    by_then.iter().for_each(|observed| groups.record(observed));
+    let Some((shard, owner)) = Shard::all().find_map(|shard| Some((shard, groups.owner_not_serving(shard)?))) else {
+        return Ok(());
+    };
+    let number = groups.assignments.len();
+    let violation = Violation::of(
+        RECOVERS,
+        format!("{owner} owns {shard} under assignment {number}, but does not serve it by {} ms", thousands(due_ms)),
+        format!(
+            "every shard is served by its owner after {} ms with no faults and no news of assignments",
+            thousands(PATIENCE_MS)
+        ),
+        "not served",
+    );
+    let remark = format!("does not serve {shard}");
+    Err(with_last_server(violation, shard, by_then).with_remark_at_ms(due_ms, Lane::from(owner), remark))
 }
 
 /// Checks the final state.

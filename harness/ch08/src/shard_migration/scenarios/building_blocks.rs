@@ -84,10 +84,14 @@ pub fn with_faults_until(entries: Entries, heal_ms: u64) -> Schedule {
 }
 
 /// Completes a schedule in which the last clients take turns to read these keys in the end.
-pub fn with_final_reads(keys: &[&str], mut entries: Entries, heal_ms: u64) -> Schedule {
-    const READERS: u16 = 3;
+pub fn with_final_reads(keys: &[&str], entries: Entries, heal_ms: u64) -> Schedule {
     // This leaves time for a last move, which takes up to 200 ms. A read that comes too early is just retried.
-    let at_ms = HEAL_MS + 300;
+    with_final_reads_at(HEAL_MS + 300, keys, entries, heal_ms)
+}
+
+/// As [`with_final_reads`], for reads that begin at this time.
+pub fn with_final_reads_at(at_ms: u64, keys: &[&str], mut entries: Entries, heal_ms: u64) -> Schedule {
+    const READERS: u16 = 3;
     let mut last_numbers = [0; CLIENTS as usize + 1];
     for entry in &entries {
         if let Entry::Ask { ask: Event::Ask(Request { id, .. }), .. } = entry {

@@ -15,11 +15,12 @@ use store::{Operation, Request, RequestId, Shard, shard_of};
 
 use super::building_blocks::{
     Bursts, Entries, GROUPS, HEAL_MS, HOT_KEY, Schedule, another_group, any_group, any_shard, assign_at, initial_owner,
-    with_final_reads, without_faults,
+    with_final_reads, with_final_reads_at, without_faults,
 };
 use super::moves::{Pace, many_earlier_assignments, moves_with_faults, rotate_shards};
 use super::traffic::{Traffic, USUAL_TRAFFIC};
-use crate::shard_migration::world::{Event, KEYS, MAX_KEYS};
+use crate::shard_migration::contract::{ANSWER_MS, MOVE_MS, PATIENCE_MS, SPARE_BYTES};
+use crate::shard_migration::world::{EXCHANGE_INTERVAL_MS, Event, KEYS, MAX_KEYS};
 
 /// When the first shard moves, and an interval after which a move is over even if a group hears of it a little late.
 const FIRST_MOVE_MS: u64 = 100;
@@ -207,4 +208,45 @@ pub fn many_moves(draw: &mut Draw) -> Schedule {
     entries.push(Entry::Ask { node: n(1), ask: Event::Exchange(50), at_ms: 50 });
     entries.push(many_earlier_assignments());
     without_faults(entries)
+}
+
+/// What a [`long_history`] has many of.
+#[derive(Clone, Copy)]
+enum Many {
+    Writes,
+    Moves,
+    Assignments,
+}
+
+/// A group sees more writes, moves or assignments than its disk has spare bytes. Finds groups that store these
+/// compactly, and never delete them.
+pub fn long_history(draw: &mut Draw) -> Schedule {
+    const COUNT: u32 = SPARE_BYTES as u32 + 32;
+    let (entries, over_ms) = match draw.case(&[Many::Writes, Many::Moves, Many::Assignments]) {
+        Many::Writes => {
+            const WRITERS: u32 = 6;
+            let round_ms = |round: u32| FIRST_MOVE_MS + u64::from(round) * (ANSWER_MS + 1);
+            let put = |nth: u32| {
+                let round = nth / WRITERS;
+                let id = RequestId { client: (1 + nth % WRITERS) as u16, number: 1 + round };
+                let operation = Operation::Put { key: HOT_KEY.to_owned(), value: nth.to_string() };
+                let node = initial_owner(shard_of(HOT_KEY));
+                Entry::Ask { node, ask: Event::Ask(Request { id, operation }), at_ms: round_ms(round) }
+            };
+            ((0..COUNT).map(put).collect(), round_ms(COUNT.div_ceil(WRITERS)))
+        }
+        Many::Moves => {
+            // The deadline of a recovery holds for up to 100 assignments, so they come in series with time to recover.
+            // All eight shards reach each of the two groups 44 times in each series.
+            const SERIES: u64 = 3;
+            const ROUND_TRIPS: u64 = 44;
+            let series_ms = |nth| FIRST_MOVE_MS + nth * (2 * ROUND_TRIPS * EXCHANGE_INTERVAL_MS + PATIENCE_MS);
+            let series = |nth| Entry::Ask { node: n(1), ask: Event::Exchange(ROUND_TRIPS), at_ms: series_ms(nth) };
+            ((0..SERIES).map(series).collect(), series_ms(SERIES) - PATIENCE_MS)
+        }
+        Many::Assignments => {
+            (vec![Entry::Ask { node: n(1), ask: Event::Same(COUNT), at_ms: FIRST_MOVE_MS }], FIRST_MOVE_MS)
+        }
+    };
+    with_final_reads_at(over_ms + MOVE_MS, &KEYS, entries, 0)
 }

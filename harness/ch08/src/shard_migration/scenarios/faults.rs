@@ -15,7 +15,7 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Span, When};
-use store::{Operation, Request, Shard, shard_of};
+use store::{Operation, Request, RequestId, Shard, shard_of};
 
 use super::building_blocks::{
     Bursts, Entries, GROUPS, HEAL_MS, HOT_KEY, LONG_KEY, Schedule, another_group, any_group, assign_at, group_after,
@@ -51,6 +51,35 @@ pub fn crash_in_a_compaction(draw: &mut Draw) -> Schedule {
             entries.push(at(0).keeping(keep).crash_when(node, when, Some(random.random_range(1..=50))));
         }
     }
+    with_faults_until(entries, HEAL_MS)
+}
+
+/// A shard goes round the groups while clients write to it, and its first owner crashes while it stores the shard
+/// again. In half of the runs that group has never heard that the shard had arrived, so it still has its old copy.
+/// Finds a recovery that mixes what is left of the old copy, such as a log of changes, with the new one.
+pub fn crash_on_return(draw: &mut Draw) -> Schedule {
+    const MOVES_MS: [u64; 3] = [200, 500, 800];
+    let mut cases = draw.cases();
+    let has_old_copy = cases.next(&[true, false]);
+    let keep = cases.next(&[Keep::First(1), Keep::First(2)]);
+    let shard = shard_of(HOT_KEY);
+    let [first, second, third] = [0, 1, 2].map(|turn| group_after(initial_owner(shard), turn));
+    let mut entries = Entries::new();
+    // Each owner gets only a few writes, which a group with a log does not compact yet.
+    for (number, (node, move_ms)) in (1..).zip([first, second, third].into_iter().zip(MOVES_MS)) {
+        for client in 1..=2 {
+            let operation = Operation::Append { key: HOT_KEY.to_owned(), value: format!("{client}.{number} ") };
+            let ask = Event::Ask(Request { id: RequestId { client, number }, operation });
+            entries.push(Entry::Ask { node, ask, at_ms: move_ms - 40 * u64::from(client) });
+        }
+        entries.push(assign_at(move_ms, shard, group_after(node, 1)));
+    }
+    if has_old_copy {
+        // The outage begins just after the first owner has heard of the move, and before any reply to it can be sent.
+        let span = Span::new(MOVES_MS[0] + 1, HEAL_MS);
+        entries.push(Fault::OneWay { from: vec![second], to: vec![first], span }.into());
+    }
+    entries.push(at(0).keeping(keep).crash_when(first, When::Halfway(MOVES_MS[2] + 1), Some(20)));
     with_faults_until(entries, HEAL_MS)
 }
 

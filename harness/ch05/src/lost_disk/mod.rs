@@ -92,7 +92,8 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
             .testing(IN_TIME)
                 .random("needed_again", runs(18), recovery::needed_again)
                 .random("missed_write", runs(4), |draw| missed_write(draw, &[CutOff(1), Recovers]))
-                .scripted("several_disks", runs(1), recovery::several_disks),
+                .scripted("several_disks", runs(1), recovery::several_disks)
+                .requests_before_timers(scenarios::AFTER_A_LOSS, 6),
 
         promise("old_messages_do_no_harm", linearizable, &[SERVED, DUPLICATED])
             .random("old_answers", runs(12), |draw| incarnations::old_answers(draw, Lost))

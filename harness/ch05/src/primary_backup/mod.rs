@@ -141,7 +141,8 @@ fn table(nodes: Nodes<Replicating>) -> Table<Replicating> {
         promise(RECOVERY, serves, &[TAKEN_OVER, PAIRED, CUT_OFF])
             .random("losses_in_a_long_round", runs(16), outages(Long))
             .random("losses_while_busy", runs(16), outages(Busy))
-            .random("losses", runs(48), outages(Any)),
+            .random("losses", runs(48), outages(Any))
+            .requests_before_timers(scenarios::ordinary::AFTER_A_LOSS, 6),
 
         check("late_views_and_old_messages_break_no_promise", &[TAKEN_OVER, PAIRED])
             .testing(NEW_VIEW)

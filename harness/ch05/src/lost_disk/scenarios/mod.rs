@@ -22,7 +22,7 @@ use sim::Pick;
 use super::contract::{MAX_LOST_DISKS, MAX_PAUSE_MS, MAX_REQUESTS, MAX_RUN_MS, Operation, PROMPT_MS, Request};
 use super::world::{MAX_ROUND_TRIP_MS, MIN_ROUND_TRIP_MS, Recovering};
 use incarnations::Disk;
-use steps::{LONG_STEP_MS, MEDIUM_STEP_MS, SHORT_STEP_MS, STEPS_MS, Schedule, Steps};
+use steps::{LONG_STEP_MS, MEDIUM_STEP_MS, REQUEST_DELAY_MS, SHORT_STEP_MS, STEPS_MS, Schedule, Steps};
 
 /// The length of the longest fault, in long steps. It leaves seven steps for the rest of a run.
 pub const MAX_FAULT_STEPS: u64 = MAX_RUN_MS / LONG_STEP_MS - 7;
@@ -181,5 +181,19 @@ fn stream(draw: &mut Draw, size: usize, turns: &[Turn]) -> Schedule {
         steps.ask(turn.node, if turn.key == 0 { Operation::Write(turn.nth as u32) } else { Operation::Read });
     }
     steps.wait();
+    steps.end()
+}
+
+/// Requests that follow one whose messages are lost. That one still has to be answered in time.
+pub const AFTER_A_LOSS: Requests<Recovering> =
+    Requests { load: Load { from_ms: MEDIUM_STEP_MS, ..REQUESTS.load }, schedule: write_and_reads };
+
+/// The first request is a write. All others are reads, so that few writes are open at once.
+fn write_and_reads(draw: &mut Draw, size: usize, turns: &[Turn]) -> Schedule {
+    let mut steps = Steps::new(draw, size, MEDIUM_STEP_MS);
+    for turn in turns {
+        steps.now_ms = turn.at_ms - REQUEST_DELAY_MS;
+        steps.ask(turn.node, if turn.nth == 0 { Operation::Write(1) } else { Operation::Read });
+    }
     steps.end()
 }

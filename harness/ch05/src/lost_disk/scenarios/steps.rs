@@ -25,6 +25,9 @@ pub const STEPS_MS: [u64; 3] = [MEDIUM_STEP_MS, SHORT_STEP_MS, LONG_STEP_MS];
 /// How long a node is down after a crash.
 pub const DOWN_MS: u64 = 1;
 
+/// How long after the start of a step its requests come. A node that crashes in that step is up again by then.
+pub const REQUEST_DELAY_MS: u64 = DOWN_MS + 1;
+
 /// A schedule that is being written.
 pub struct Steps<'a> {
     pub cluster: ClusterBuilder<'a, Recovering>,
@@ -57,8 +60,7 @@ impl<'a> Steps<'a> {
         const CLIENTS: u32 = 3;
         let id = RequestId { client: (1 + self.requests % CLIENTS) as u16, number: 1 + self.requests / CLIENTS };
         self.requests += 1;
-        // A node that crashes in this step is up again by then.
-        self.cluster.timeline.at_ms(self.now_ms + DOWN_MS + 1).ask(node, Request { id, operation });
+        self.cluster.timeline.at_ms(self.now_ms + REQUEST_DELAY_MS).ask(node, Request { id, operation });
         self
     }
 

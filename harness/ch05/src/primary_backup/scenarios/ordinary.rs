@@ -3,6 +3,7 @@
 
 use harness::exercise::Draw;
 use harness::processes::ordinary::{Load, Requests, Turn};
+use store::retrying::RETRY_MS;
 
 use super::builder::{ClientProfile, Cluster, FailoverRun, MAX_LOAD, Schedule};
 use crate::primary_backup::contract::{ANSWER_MS, CLIENTS, FAULTS_MS, READY_MS};
@@ -35,6 +36,26 @@ fn operations(draw: &mut Draw, servers: usize, turns: &[Turn]) -> Schedule {
             let operation = builder.operation(builder.profile.keys[turn.key]);
             builder.request(1 + turn.nth as u16 % clients, operation, turn.at_ms);
         }
+    }
+    builder.end_with_reads(turns[turns.len() - 1].at_ms + 1)
+}
+
+/// Requests that follow one whose messages are lost. Its client retries it, and the first retry that comes
+/// [`READY_MS`] after the loss has a deadline.
+pub const AFTER_A_LOSS: Requests<Replicating> = Requests {
+    load: Load { deadline_ms: READY_MS + RETRY_MS + ANSWER_MS, ..REQUESTS.load },
+    schedule: operations_of_all_clients,
+};
+
+/// All clients take turns, so new requests keep coming for as long as possible while the earlier ones wait.
+fn operations_of_all_clients(draw: &mut Draw, servers: usize, turns: &[Turn]) -> Schedule {
+    let mut builder = FailoverRun::new(&mut draw.random, Cluster { servers, has_backup: true });
+    builder.profile = ClientProfile::busy(builder.random);
+    for turn in turns {
+        // Checking linearizability takes too long if all clients append to one key.
+        let key = builder.profile.keys[turn.nth as usize % builder.profile.keys.len()];
+        let operation = builder.operation(key);
+        builder.request(1 + turn.nth as u16 % CLIENTS, operation, turn.at_ms);
     }
     builder.end_with_reads(turns[turns.len() - 1].at_ms + 1)
 }

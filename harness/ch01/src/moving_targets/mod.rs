@@ -102,7 +102,8 @@ fn table() -> Vec<Check<Fleet>> {
             .scripted("each_is_slow", runs(3), shares::each_is_slow),
 
         promise(NO_TRACE, load::no_trace, &[load::GIVEN_UP])
-            .random("slow_answers", runs(1), |draw| given_up(draw, GivenUp::SlowAnswers)),
+            .random("slow_answers", runs(1), |draw| given_up(draw, GivenUp::SlowAnswers))
+            .extreme("given_up_at_once", 1, |draw, _| shares::given_up_at_once(draw)),
 
         promise(EJECTION, health::ejected, &[health::EJECTED])
             .random("failing", runs(7), far_apart(failures::failing))

@@ -201,6 +201,16 @@ pub enum GivenUp {
     ProbesAfterABurst,
 }
 
+/// A caller gives up before any other task has run. Finds a balancer in which a task counts the attempt, and only the
+/// caller would report its end.
+pub fn given_up_at_once(draw: &mut Draw) -> Schedule {
+    const INSTANCES: usize = 3;
+    const EVERY_MS: u64 = 20;
+    let dropped = Entry::Calls { from_ms: START_MS, count: 1, every_ms: 0, give_up_after_ms: Some(0) };
+    let sample = calls(sample_calls(INSTANCES) + 1).every_ms(EVERY_MS).starting_at_ms(START_MS + 1_000);
+    Plan { setup: setup_with_instances(draw, INSTANCES), entries: vec![dropped, sample] }
+}
+
 /// Callers give up on a slow instance, or on the probes of an instance that does not answer. Then the faults end. Finds
 /// a balancer that counts a cancelled attempt as a failure, or as still in flight.
 pub fn given_up(draw: &mut Draw, kind: GivenUp) -> Schedule {

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use explore::{Lowered, Plan, Quantity, Resolved};
-use harness::async_run::{AsyncRun, Played, play, timeout};
+use harness::async_run::{AsyncRun, Played, play, poll_once, timeout};
 use harness::exercise::World;
 use sim::{Kind, Random, Seed, Tone, Trace};
 
@@ -173,11 +173,14 @@ impl Caller {
         let Caller { async_run, request, give_up_after_ms } = self;
         let began_ms = async_run.now_ms();
         let limit_ms = give_up_after_ms.unwrap_or(CALL_TIMEOUT_MS);
-        let result = timeout(Duration::from_millis(limit_ms), balancer.call(request)).await;
+        let result = match limit_ms {
+            0 => poll_once(balancer.call(request)).await,
+            _ => timeout(Duration::from_millis(limit_ms), balancer.call(request)).await.ok(),
+        };
         let outcome = match result {
-            Ok(result) => CallOutcome::Returned(result),
-            Err(_) if give_up_after_ms.is_some() => CallOutcome::Dropped,
-            Err(_) => CallOutcome::Never,
+            Some(result) => CallOutcome::Returned(result),
+            None if give_up_after_ms.is_some() => CallOutcome::Dropped,
+            None => CallOutcome::Never,
         };
         let note = match &outcome {
             CallOutcome::Returned(Ok(_)) => None,

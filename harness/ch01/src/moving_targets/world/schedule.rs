@@ -34,7 +34,7 @@ impl Setup {
 /// A step of the workload or a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Entry {
-    /// Calls. Their callers may give up after some time.
+    /// Calls. Their callers may give up after some time, or with 0 before any other task has run.
     Calls { from_ms: u64, count: u64, every_ms: u64, give_up_after_ms: Option<u64> },
     /// The registry announces something.
     News { at_ms: u64, event: Event },

@@ -226,6 +226,10 @@ impl LockClient {
             return;
         }
         if matches!(self.lock, Lock::Wanted { .. }) {
+            // A grant for an old copy of the request may end before its first renewal. The next retry gets a fresh one.
+            if until_ms < now_ms + config.lease_ms / 2 {
+                return;
+            }
             context.cancel_timer(&ClientTimer::AskAgain);
             context.set_timer(ClientTimer::Renew, config.lease_ms / 4);
             context.output(Answer::Acquired(token));

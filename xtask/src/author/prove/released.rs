@@ -39,6 +39,10 @@ const WRONG: &[(&str, &str)] = &[
     ("warm_up", "patient"),
     // It says goodbye after a failure for which TLS has no alert, so the other end sees a complete conversation.
     ("secure_channel", "record_by_record"),
+    // They accept a grant for an old copy of a request with no time left to renew it, so a duplicate costs them the lock.
+    ("fenced_lock", SOLUTION),
+    ("fenced_lock", "cautious"),
+    ("fenced_lock", "journal"),
 ];
 
 /// The name of a solution among the programs of its exercise.

@@ -204,7 +204,7 @@ pub enum GivenUp {
 /// A caller gives up before any other task has run. Finds a balancer in which a task counts the attempt, and only the
 /// caller would report its end.
 pub fn given_up_at_once(draw: &mut Draw) -> Schedule {
-    const INSTANCES: usize = 3;
+    const INSTANCES: u32 = 3;
     const EVERY_MS: u64 = 20;
     let dropped = Entry::Calls { from_ms: START_MS, count: 1, every_ms: 0, give_up_after_ms: Some(0) };
     let sample = calls(sample_calls(INSTANCES) + 1).every_ms(EVERY_MS).starting_at_ms(START_MS + 1_000);

@@ -187,7 +187,9 @@ impl Process for LockClient {
             (Message::Yes { claim, number, token }, Some(wish)) if wish.claim == claim => {
                 let Some(sent_ms) = wish.sent_ms.get(&number) else { return };
                 let until_ms = sent_ms + config.lease_ms - config.lease_ms * 2 * config.drift_ppm / 1_000_000;
-                if until_ms > context.elapsed_ms() {
+                // A first grant has to leave time for a renewal.
+                let needed_ms = if wish.held.is_none() { config.lease_ms / 2 } else { 0 };
+                if until_ms > context.elapsed_ms() + needed_ms {
                     if wish.held.is_none() {
                         context.output(Answer::Acquired(Token(token)));
                     }

@@ -57,8 +57,9 @@ impl<X: Workload> Check<Clients<X>> {
     }
 
     /// Adds runs in which the messages of one request are lost, and further requests keep coming for longer than
-    /// `deadline_ms`, each just before a timer would fire. Six runs have all cases. The rule has to count the deadline of
-    /// the first request from the end of the loss, however many follow it.
+    /// `deadline_ms`, each just before a timer would fire. Or a single one comes, just before the last such timer.
+    /// Twelve runs have all cases. The rule has to count the deadline of the first request from the end of the loss,
+    /// however many follow it.
     pub fn requests_before_timers(self, requests: Requests<X>, runs: u64) -> Self {
         self.timed("requests_before_timers", runs, move |draw, waits_in| {
             triggered::requests_before_a_timer(&requests, draw, waits_in)

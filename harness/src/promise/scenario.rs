@@ -134,6 +134,11 @@ impl Cases {
         self.index /= count;
         case
     }
+
+    /// How often all lists so far have started over: the index for code that has cases of its own.
+    pub(crate) fn rest(self) -> u64 {
+        self.index
+    }
 }
 
 #[cfg(test)]

@@ -134,7 +134,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Table<Broadcasting> {
             .scripted("unheard", runs(7), losses::unheard)
             .scripted("steady_talk", runs(1), losses::steady_talk)
             .random("bad_links", runs(4), general::bad_links)
-            .requests_before_timers(ordinary::REQUESTS, 6),
+            .requests_before_timers(ordinary::REQUESTS, 12),
 
         promise(ALL_OR_NONE, rules::all_or_none, &[FROM_CRASHED_ORIGIN, CRASHED])
             .random("chain", runs(1), ordering::chain)

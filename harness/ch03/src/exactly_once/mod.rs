@@ -92,7 +92,7 @@ fn table(nodes: Nodes<Bank>) -> Table<Bank> {
             .scripted("longest_outage", runs(1), network::outage)
             .scripted("first_messages_lost", runs(2), network::losses)
             .scripted("outage_with_a_full_window", runs(1), network::outage_with_a_full_window)
-            .requests_before_timers(ordinary::WITH_THE_WIDEST_WINDOW, 6),
+            .requests_before_timers(ordinary::WITH_THE_WIDEST_WINDOW, 12),
 
         promise("a_repeated_message_takes_effect_once", ledger_agrees::<TWICE>, &[ANSWERED, DUPLICATED])
             .partial_invariant(ledger_agrees_in_a_play::<TWICE>)

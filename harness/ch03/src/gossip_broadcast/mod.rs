@@ -106,7 +106,7 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .search("three_nodes", everywhere(small::partitions))
             .search("halves", everywhere(small::halves))
             .in_turn(&ordinary::before_crashes(), 4, ordinary::one_value)
-            .requests_before_timers(ordinary::DURING_A_REPAIR, 6)
+            .requests_before_timers(ordinary::DURING_A_REPAIR, 24)
             .timed("one_left_out", MAX_NODES as u64, slow_spread::one_left_out)
             .repeated_if(rules::CLOSE_CALL, "luck", 600, slow_spread::race),
 
@@ -143,6 +143,7 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .scripted("unfinished", runs(1), |draw| idle::unfinished(draw, FEW_NODES))
             .scripted("unfinished_among_most", runs(1), |draw| idle::unfinished(draw, MAX_NODES))
             .scripted("stranded", runs(1), |draw| crashes::stranded(draw, QUIET_MS))
+            .scripted("long_idle", runs(2), idle::long_idle)
             .scripted("deserted", runs(5), idle::deserted)
             .scripted("rolling_restarts", runs(2), |draw| crashes::rolling_restarts(draw, QUIET_MS))
             .scripted("long_fault", runs(11), idle::long_fault)

@@ -190,7 +190,8 @@ fn table() -> Table<Locks> {
             .scripted("quick_queue", runs(1), any_lease(handovers::quick_queue))
             .random("to_and_fro", runs(5), any_lease(handovers::to_and_fro))
             .scripted("again_and_again", runs(2), any_lease(|draw| handovers::again_and_again(draw, 2..=5)))
-            .repeated_if(RELEASED, "overtaken_retry", 150, handovers::overtaken_retry),
+            .repeated_if(RELEASED, "overtaken_retry", 150, handovers::overtaken_retry)
+            .repeated_if(RELEASED, "renewal_after_the_release", 80, handovers::renewal_after_the_release),
 
         promise(LOSS_IS_KNOWN, all![true_answers, losses_reported, writes_answered, only_holders_write, one_holder],
             &[PASSED_ON, HELD_UP])

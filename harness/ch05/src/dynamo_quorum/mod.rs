@@ -105,7 +105,7 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .random("no_crashes", runs(16), |draw| without_crashes(pairs(draw)))
             .scripted("backlog", runs(2), short::backlog)
-            .requests_before_timers(scenarios::ordinary::REQUESTS, 6),
+            .requests_before_timers(scenarios::ordinary::REQUESTS, 12),
 
         promise(HANDOVER, handed_over, &[HANDED])
             .random("any_faults", runs(50), handover),

@@ -93,7 +93,7 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
                 .random("needed_again", runs(18), recovery::needed_again)
                 .random("missed_write", runs(4), |draw| missed_write(draw, &[CutOff(1), Recovers]))
                 .scripted("several_disks", runs(1), recovery::several_disks)
-                .requests_before_timers(scenarios::AFTER_A_LOSS, 6),
+                .requests_before_timers(scenarios::AFTER_A_LOSS, 12),
 
         promise("old_messages_do_no_harm", linearizable, &[SERVED, DUPLICATED])
             .random("old_answers", runs(12), |draw| incarnations::old_answers(draw, Lost))

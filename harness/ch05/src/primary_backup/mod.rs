@@ -142,7 +142,7 @@ fn table(nodes: Nodes<Replicating>) -> Table<Replicating> {
             .random("losses_in_a_long_round", runs(16), outages(Long))
             .random("losses_while_busy", runs(16), outages(Busy))
             .random("losses", runs(48), outages(Any))
-            .requests_before_timers(scenarios::ordinary::AFTER_A_LOSS, 6),
+            .requests_before_timers(scenarios::ordinary::AFTER_A_LOSS, 12),
 
         check("late_views_and_old_messages_break_no_promise", &[TAKEN_OVER, PAIRED])
             .testing(NEW_VIEW)

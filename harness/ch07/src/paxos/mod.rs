@@ -248,7 +248,7 @@ fn under_later_faults() -> Table<Deciding> {
                 .restarts(&Allowed::within(MAX_RUN_MS), RESTART_RUNS, Schedules::Any(|_| RECOVERY_MS))
                 .late_duplicates(&Allowed::within(MAX_RUN_MS), 8, Schedules::Any(|_| RECOVERY_MS))
                 .steady_stream(scenarios::ordinary::REQUESTS, STREAM_RUNS)
-                .requests_before_timers(scenarios::ordinary::REQUESTS, 6)
+                .requests_before_timers(scenarios::ordinary::REQUESTS, 12)
             .testing(MAJORITY)
                 .scripted("stalled_in_30_lives", runs(4), |draw| stalled(draw, Stall { restarts: 30, outage_ms: 500 }))
                 .scripted("stalled_for_70_s", runs(1), |draw| stalled(draw, Stall::for_ms(70_000)))

@@ -151,7 +151,7 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
                 .random("moves_on_a_bad_network", runs(6), |draw| with_faults(draw, &[Delay, Loss, Partition]))
             .testing(RECOVERS)
                 .random("lost_messages", runs(10), |draw| with_faults(draw, &[Loss, OneWay, Partition]))
-                .requests_before_timers(scenarios::ordinary::DURING_A_MOVE, 6),
+                .requests_before_timers(scenarios::ordinary::DURING_A_MOVE, 12),
 
         check("the_earlier_promises_hold_through_crashes", &[READ, MOVED, RESTARTED])
             .testing(SAYS_NOT_MINE)

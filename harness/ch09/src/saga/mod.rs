@@ -117,7 +117,7 @@ fn table(nodes: Nodes<Agency>) -> Table<Agency> {
             .scripted("failing_cancellation", runs(1), first_steps::failing_cancellation)
             .scripted("late_request", runs(1), first_steps::late_request)
             .random("no_crashes", runs(20), without_crashes(mixed::anything))
-            .requests_before_timers(scenarios::ordinary::AFTER_A_LOSS, 6),
+            .requests_before_timers(scenarios::ordinary::AFTER_A_LOSS, 12),
 
         promise(titles::DISKS, rules::disks, with_restarts)
             .scripted("crash_loop", runs(8), races::crash_loop)

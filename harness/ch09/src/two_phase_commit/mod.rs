@@ -190,7 +190,7 @@ fn table(nodes: Nodes<Banking>) -> Table<Banking> {
             .scripted("decision_lost", runs(2), first_steps::decision_lost)
             .scripted("slow_vote", runs(5), first_steps::slow_vote)
             .random("short_faults", runs(12), first_steps::short_faults)
-            .requests_before_timers(scenarios::ordinary::REQUESTS, 6)
+            .requests_before_timers(scenarios::ordinary::REQUESTS, 12)
             .testing(COMMIT)
                 .search("after_partitions",
                     exhaustive(nodes, || small::with_final_transfer(small::partitions()), second_commits))

@@ -29,7 +29,7 @@
 //! // what may fail, the number of runs, the time to recover
 //! .triggered(&allowed, 100, Schedules::Any(|_| DEADLINE_MS + 100))
 //! .outages_until_timers(&allowed, 12, Schedules::Any(|_| DEADLINE_MS + 100))
-//! .requests_before_timers(ordinary::REQUESTS, 6)
+//! .requests_before_timers(ordinary::REQUESTS, 12)
 //! ```
 //!
 //! An earlier stage that promises recovery gets its own with `.triggered_early`, and with the faults of that stage. All

@@ -160,9 +160,17 @@ enum Lost {
     ForAWhile,
 }
 
+/// The requests that follow the one whose messages are lost.
+#[derive(Clone, Copy)]
+enum Followers {
+    /// They keep coming. This finds a timer that is set again each time, and so never fires.
+    Steady,
+    /// There is one, at the end of the longest wait. This finds a retry that is put off only once, but too far.
+    One,
+}
+
 /// The messages of one request are lost. Then further requests come, each just before a timer that the first has set
-/// would fire. In every other run they go to another node, whose messages then arrive just before it. This finds a timer
-/// that is set again each time, and so never fires.
+/// would fire. In every other run they go to another node, whose messages then arrive just before it.
 pub(crate) fn requests_before_a_timer<X: Workload>(
     requests: &Requests<X>,
     draw: &mut Draw,
@@ -172,6 +180,8 @@ pub(crate) fn requests_before_a_timer<X: Workload>(
     let mut cases = draw.cases();
     let asks_another = cases.next(&[false, true]);
     let lost = cases.next(&[Lost::First, Lost::ForAWhile, Lost::Later]);
+    let followers = cases.next(&[Followers::Steady, Followers::One]);
+    let own_index = cases.rest();
     let nodes = draw.random.pick(nodes);
     let first = NodeId::new(draw.random.random_range(0..nodes));
     let later = NodeId::new((first.index() + usize::from(asks_another)) % nodes);
@@ -183,7 +193,7 @@ pub(crate) fn requests_before_a_timer<X: Workload>(
             0 => Turn { nth, at_ms: from_ms, node: first, key: 0, is_copy: false },
             _ => Turn { nth, at_ms: from_ms + nth * every_ms, node: later, key: later_key, is_copy: false },
         };
-        let mut same_draw = Draw { index: draw.index, random: draw.random.clone() };
+        let mut same_draw = Draw { index: own_index, random: draw.random.clone() };
         (requests.schedule)(&mut same_draw, nodes, &Vec::from_iter((0..count).map(turn)))
     };
     let with_outage = |mut schedule: Schedule<X>, span: Span| {
@@ -203,15 +213,23 @@ pub(crate) fn requests_before_a_timer<X: Workload>(
     let waits = waits_in(&with_outage(trial, Span::new(outage.from_ms, outage.until_ms + deadline_ms)));
     let early_ms = 1 + if later == first { 0 } else { latency_ms };
     let set_by_the_request = waits.iter().filter(|wait| (from_ms..outage.until_ms).contains(&wait.from_ms));
-    let intervals_ms = set_by_the_request.map(|wait| wait.for_ms.saturating_sub(early_ms));
-    let intervals_ms = Vec::from_iter(intervals_ms.filter(|ms| (1..deadline_ms).contains(ms)));
-
-    // A short interval puts off all longer timers too, but the requests have to outlast the deadline.
     let length_ms = (outage.until_ms + deadline_ms + deadline_ms / 8).min(until_ms) - from_ms;
     let min_ms = length_ms.div_ceil(max_requests);
-    let long_enough_ms = intervals_ms.iter().filter(|ms| **ms >= min_ms).min();
-    let every_ms = *long_enough_ms.or(intervals_ms.iter().max()).unwrap_or(&min_ms);
-    let count = max_requests.min(1 + length_ms / every_ms);
+    let (count, every_ms) = match followers {
+        Followers::Steady => {
+            let intervals_ms = set_by_the_request.map(|wait| wait.for_ms.saturating_sub(early_ms));
+            let intervals_ms = Vec::from_iter(intervals_ms.filter(|ms| (1..deadline_ms).contains(ms)));
+            // A short interval puts off all longer timers too, but the requests have to outlast the deadline.
+            let long_enough_ms = intervals_ms.iter().filter(|ms| **ms >= min_ms).min();
+            let every_ms = *long_enough_ms.or(intervals_ms.iter().max()).unwrap_or(&min_ms);
+            (max_requests.min(1 + length_ms / every_ms), every_ms)
+        }
+        Followers::One => {
+            let ends_ms = set_by_the_request.map(|wait| wait.from_ms + wait.for_ms - from_ms);
+            let gaps_ms = ends_ms.map(|end_ms| end_ms.saturating_sub(early_ms));
+            (2, gaps_ms.filter(|ms| (1..=length_ms).contains(ms)).max().unwrap_or(min_ms))
+        }
+    };
     let mut schedule = schedule_of(count, every_ms);
     schedule.setup.end_ms += outage.until_ms.saturating_sub(from_ms + (count - 1) * every_ms);
     with_outage(schedule, outage)

@@ -20,6 +20,14 @@ use super::super::world::Ask;
 use super::parts::{RESTART_MS, Schedule, Timeline, aim, end_with_reads, jump_clock_back_and_forth};
 use super::separation::{GroupRestart, separated};
 
+/// The largest cluster gets one value, and is then idle for the rest of the longest run. Finds rare rounds to all
+/// peers, of which only some windows of [`IDLE_MS`] have too many.
+pub fn long_idle(draw: &mut Draw) -> Schedule {
+    let mut timeline = Timeline::new(MAX_NODES, aim(draw));
+    timeline.at_ms(1).ask(n(1), Ask::Broadcast(1));
+    end_with_reads(timeline, 1, MAX_RUN_MS - 2)
+}
+
 /// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart. Idle nodes
 /// with few values are often asked what they have, and the wall clocks of the idle nodes jump. Finds nodes that keep
 /// greeting a dead peer, or that send when they are read or when their clock jumps.

@@ -217,3 +217,29 @@ pub fn overtaken_retry(draw: &mut Draw) -> Schedule {
     ];
     Setup { clients: 2, heal_ms: END_MS, end_ms: END_MS }.schedule(entries).with_latency_ms(MAX_LATENCY_MS)
 }
+
+/// A release overtakes the holder's last renewal, and another client waits. All other messages are as late
+/// as they may be, except for some of the waiter's retries. This finds a service that takes the renewal for a new request,
+/// so that the lock makes a detour through its last holder.
+pub fn renewal_after_the_release(draw: &mut Draw) -> Schedule {
+    const END_MS: u64 = TIME_TO_GRANT_MS + 2 * LEASE_MS;
+    const LATE_MS: u64 = HARMLESS_DELAY_MS + MAX_LATENCY_MS;
+    let release_ms = TIME_TO_GRANT_MS + draw.random.random_range(0..LEASE_MS / 2);
+    let waiter_ms = release_ms - draw.random.random_range(0..LEASE_MS / 2);
+    // The lock is free again when the renewal, its grant and another release have arrived.
+    let waiter_late_ms = release_ms + 3 * LATE_MS - MAX_LATENCY_MS;
+    let late = |from, to, span_ms: Range<u64>| {
+        fault(at(span_ms.start).delay_link_for(from, to, HARMLESS_DELAY_MS, span_ms.end - span_ms.start))
+    };
+    let entries = [
+        hold(client(1), START_MS..release_ms),
+        acquire(client(2), waiter_ms),
+        late(client(1), service(), release_ms - HARMLESS_DELAY_MS..release_ms),
+        late(client(1), service(), release_ms + 1..END_MS),
+        late(client(2), service(), release_ms..release_ms + HARMLESS_DELAY_MS),
+        late(client(2), service(), waiter_late_ms..END_MS),
+        late(service(), client(1), release_ms..END_MS),
+        late(service(), client(2), release_ms..END_MS),
+    ];
+    Setup { clients: 2, heal_ms: END_MS, end_ms: END_MS }.schedule(entries).with_latency_ms(MAX_LATENCY_MS)
+}

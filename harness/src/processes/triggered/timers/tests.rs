@@ -28,6 +28,8 @@ enum Retry {
     EverLater,
     /// After this time, which each request starts again.
     PostponedBy(u64),
+    /// After 100 ms, and then every 900 ms. The first request that comes in such a pause sets the timer to 300 ms.
+    AfterABatch,
 }
 
 sim::codec!(Retry);
@@ -36,6 +38,7 @@ sim::codec!(Retry);
 struct Node {
     waiting: BTreeSet<u64>,
     ticks: u64,
+    is_pausing: bool,
 }
 
 impl Node {
@@ -43,6 +46,7 @@ impl Node {
         let after_ms = match *context.config() {
             Retry::Every(ms) | Retry::PostponedBy(ms) => ms,
             Retry::AfterTicks(_) => TICK_MS,
+            Retry::AfterABatch => 100,
             Retry::EverLater => 50 + context.elapsed_ms() / 10,
         };
         context.set_timer((), after_ms);
@@ -63,6 +67,8 @@ impl Process for Node {
     fn on_input(&mut self, number: u64, context: &mut Context<'_, Self>) {
         if self.waiting.is_empty() || matches!(context.config(), Retry::PostponedBy(_)) {
             Node::set_timer(context);
+        } else if std::mem::take(&mut self.is_pausing) {
+            context.set_timer((), 300);
         }
         self.waiting.insert(number);
         context.send(NodeId::new(1), number);
@@ -73,7 +79,10 @@ impl Process for Node {
         if !matches!(*context.config(), Retry::AfterTicks(ticks) if !self.ticks.is_multiple_of(ticks)) {
             self.waiting.iter().for_each(|number| context.send(NodeId::new(1), *number));
         }
-        if !self.waiting.is_empty() {
+        if *context.config() == Retry::AfterABatch {
+            self.is_pausing = true;
+            context.set_timer((), 900);
+        } else if !self.waiting.is_empty() {
             Node::set_timer(context);
         }
     }
@@ -134,7 +143,7 @@ fn run(nodes: Nodes<Node>, task: &CheckTask) -> CheckResult {
     let check = promise("in_time", answered_in_time, &[])
         .scripted("one", runs(1), |_| asks(&[10]))
         .outages_until_timers(&allowed, 12, Schedules::Own)
-        .requests_before_timers(FOUR_REQUESTS, 6);
+        .requests_before_timers(FOUR_REQUESTS, 12);
     let exercise = Exercise::from_table("ch02", "numbers", Clients { nodes }, vec![check]);
     exercise.checks[0].run(&exercise, task, &mut |_| {})
 }
@@ -172,6 +181,11 @@ fn a_backoff_without_a_cap_fails_after_a_long_outage() {
 fn a_timer_that_each_request_sets_again_fails_if_that_can_miss_the_deadline() {
     assert_eq!(failures(nodes!(Retry::PostponedBy(240))), 0);
     assert_eq!(failures(nodes!(Retry::PostponedBy(250))), 10);
+}
+
+#[test]
+fn a_retry_that_a_single_late_request_puts_off_too_far_fails() {
+    assert_eq!(failures(nodes!(Retry::AfterABatch)), 10);
 }
 
 #[test]

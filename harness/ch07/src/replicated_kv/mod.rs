@@ -121,6 +121,8 @@ const SHORT_LOG: &str = "the_log_does_not_grow_for_ever";
 // The numbers of runs of the extreme scenarios, which run last.
 const SECOND_KEY_RUNS: u64 = 2;
 const DELAYED_LEADER_RUNS: u64 = 30;
+// The simulated log keeps a replaced leader unaware in only half of all runs.
+const OLD_LEADER_RUNS: u64 = 30;
 const TRIGGERED_RUNS: u64 = 50;
 const RESTART_RUNS: u64 = 3;
 const OLD_REQUEST_RUNS: u64 = 3;
@@ -197,7 +199,9 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
         promise(FREE_READS, proposes_only_writes, &[READ])
             .random("no_faults", runs(2), |draw| no_faults(draw, Traffic::ALMOST_ONLY_READS))
             .random("lost_leaders", runs(2), |draw| lost_leaders(draw, Played, HIGH_READ_PERCENT))
-            .random("short_reigns", runs(2), leaders::short_terms),
+            .random("short_reigns", runs(2), leaders::short_terms)
+            .testing(FRESH_READS)
+                .extreme("old_leader_acknowledges", OLD_LEADER_RUNS, |draw, _| leaders::acknowledged_by_the_old_leader(draw)),
 
         promise(SHORT_LOG, kept, &[READ])
             .partial_invariant(|history, _| history.keeps(SnapshotsKept::default()))

@@ -10,6 +10,7 @@ use rand::RngExt;
 use shared_log::LEASE_MS;
 use sim::disk::Keep;
 use sim::{Pick, Random};
+use store::retrying::RETRY_MS;
 use store::{Operation, Request, RequestId};
 
 use super::super::world::{ClientAction, KEYS, Log};
@@ -139,6 +140,41 @@ pub fn unaware_leader(draw: &mut Draw) -> Schedule {
         entries.push(at(250).ask(node, ClientAction::Series(request, REQUESTS_PER_CLIENT)));
     }
     schedule(Log::Played, replicas, entries, heal_ms)
+}
+
+/// A leader is replaced, and is back in touch with the log before it knows that. The new leader has applied its no-op entry
+/// when it commits two writes, which it is handed late. The old leader is handed them at once, and may acknowledge them:
+/// one client has asked it before the commit, and the other retries there afterwards. Meanwhile the new leader gets reads.
+///
+/// It looks for a read that does not wait for `committed`, with or without a lease. [`unaware_leader`] misses that in a
+/// store that keeps snapshots often, because there the old leader is handed only snapshots.
+pub fn acknowledged_by_the_old_leader(_: &mut Draw) -> Schedule {
+    // The old leader is last confirmed as of 302 ms and replaced at 454 ms. It may be unaware of that until 752 ms.
+    const MUTE_AT_MS: u64 = 310;
+    // Long enough for a retry, and then for a read that waits for the next confirmation.
+    const LAG_MS: u64 = 160;
+    // The new leader is handed its no-op entry at 617 ms.
+    const COMMIT_MS: u64 = 630;
+    let replicas = 3;
+    let [old, new, follower] = [n(1), n(2), n(3)];
+    let ask = |client, operation| ClientAction::Ask(Request { id: RequestId { client, number: 1 }, operation });
+    let key = || KEYS[0].to_owned();
+    let mut entries = vec![
+        absent_from_first_election(&[new, follower]),
+        at(0).ask(new, ClientAction::Lag(LAG_MS)),
+        at(MUTE_AT_MS).block_outgoing_for(old, LEASE_MS + 10),
+        // This client gets no reply, and retries at the new leader.
+        at(COMMIT_MS - RETRY_MS).ask(old, only_write()),
+        // This one is redirected to the new leader, gets no reply in time, and retries at the old one.
+        at(COMMIT_MS).ask(follower, ask(2, Operation::Append { key: key(), value: "b ".to_owned() })),
+    ];
+    // Each read has a client of its own, so a read that is dropped or has to wait does not hold up the next.
+    for (client, at_ms) in (3..LAST_CLIENT).zip((COMMIT_MS + 15..).step_by(20)) {
+        entries.push(at(at_ms).ask(new, ask(client, Operation::Get { key: key() })));
+    }
+    let mut schedule = schedule(Log::Played, replicas, entries, COMMIT_MS + 2 * LAG_MS);
+    schedule.setup.latency_us = (1_000, 1_000);
+    schedule
 }
 
 /// All messages to a leader are delayed by several leases, and it is replaced meanwhile. Readers keep asking it first, and

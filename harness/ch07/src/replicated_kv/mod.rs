@@ -164,7 +164,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .search("late_commit", in_order(small::read_at_the_writer))
             .search("late_leader", in_order(|| small::read_at_the_old_leader(About::Late)))
             .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions)))
-            .extreme("late_news", DELAYED_LEADER_RUNS, |draw, _| leaders::delayed_leader(draw)),
+            .extreme("late_news", DELAYED_LEADER_RUNS, |draw, _| leaders::delayed_leader(draw))
+            .extreme("old_leader_answers", OLD_LEADER_RUNS, |draw, _| leaders::acknowledged_by_the_old_leader(draw)),
 
         promise(ANY_FAULTS, linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .partial_invariant(|history, _| history.is_linearizable())
@@ -199,9 +200,7 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
         promise(FREE_READS, proposes_only_writes, &[READ])
             .random("no_faults", runs(2), |draw| no_faults(draw, Traffic::ALMOST_ONLY_READS))
             .random("lost_leaders", runs(2), |draw| lost_leaders(draw, Played, HIGH_READ_PERCENT))
-            .random("short_reigns", runs(2), leaders::short_terms)
-            .testing(FRESH_READS)
-                .extreme("old_leader_acknowledges", OLD_LEADER_RUNS, |draw, _| leaders::acknowledged_by_the_old_leader(draw)),
+            .random("short_reigns", runs(2), leaders::short_terms),
 
         promise(SHORT_LOG, kept, &[READ])
             .partial_invariant(|history, _| history.keeps(SnapshotsKept::default()))

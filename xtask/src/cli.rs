@@ -117,9 +117,12 @@ pub struct CheckArgs {
     /// Grade the reference solutions instead of your work
     #[arg(long, conflicts_with = "root")]
     pub solutions: bool,
-    /// Grade the code in DIR, which must have the same layout as exercises/
+    /// Grade the code in DIR, which must have the same layout as exercises/, in a sandbox
     #[arg(long, value_name = "DIR")]
     pub root: Option<PathBuf>,
+    /// Whether that code may run without a sandbox.
+    #[command(flatten)]
+    pub permission: crate::build::sandbox::Permission,
     /// Look for rarer bugs with many more schedules and larger searches (uses all cores and takes minutes)
     #[arg(long)]
     pub deep: bool,
@@ -242,9 +245,12 @@ pub struct ReplayArgs {
     /// Replay against the reference solution instead of your work
     #[arg(long, conflicts_with = "root")]
     pub solutions: bool,
-    /// Replay against the code in DIR, which must have the same layout as exercises/
+    /// Replay against the code in DIR, which must have the same layout as exercises/, in a sandbox
     #[arg(long, value_name = "DIR")]
     pub root: Option<PathBuf>,
+    /// Whether that code may run without a sandbox.
+    #[command(flatten)]
+    pub permission: crate::build::sandbox::Permission,
     /// Replay a failure that was found with `check --log mine`
     #[arg(long, value_name = "WHOSE")]
     pub log: Option<Whose>,
@@ -273,9 +279,12 @@ pub struct RunArgs {
     /// Run the reference solution instead of your work
     #[arg(long, conflicts_with = "root")]
     pub solutions: bool,
-    /// Run the code in DIR, which must have the same layout as exercises/
+    /// Run the code in DIR, which must have the same layout as exercises/, in a sandbox
     #[arg(long, value_name = "DIR")]
     pub root: Option<PathBuf>,
+    /// Whether that code may run without a sandbox.
+    #[command(flatten)]
+    pub permission: crate::build::sandbox::Permission,
     /// Run replicated_kv on top of your own raft instead of the course's log
     #[arg(long, value_name = "EXERCISE")]
     pub log: Option<LogExercise>,

@@ -8,8 +8,8 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use crate::build::compile::{self, BuildResult};
-use crate::build::fresh;
 use crate::build::programs::BuildLock;
+use crate::build::{fresh, sandbox};
 use crate::course::source::{Source, Unit};
 use crate::course::{Chapter, Exercise, submission};
 use crate::system::files::{cannot_write, write_if_changed};
@@ -136,7 +136,10 @@ fn build_program(
     compile::build_what_compiles(&context.root, units, |units| {
         let is_included = |guest: &&Guest| units.iter().any(|unit| unit.name == guest.name);
         let included: Vec<&Guest> = guests.iter().filter(is_included).collect();
-        let env = write_list(&path, &included, program)?;
+        let mut env = Vec::from(write_list(&path, &included, program)?);
+        let folders =
+            included.iter().flat_map(|guest| guest.units()).filter_map(|unit| Some(unit.file.parent()?.to_owned()));
+        env.extend(sandbox::compiler_variables(context, folders.chain([path.with_extension("roots")]).collect()));
         let world = |chapter: &str, exercise: &str| [chapter.to_owned(), format!("{chapter}/{exercise}")];
         let with_logs =
             included.iter().map(|guest| guest.log.as_ref().map_or(&guest.exercise[..], |log| log.exercise()));

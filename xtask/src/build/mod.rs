@@ -23,3 +23,4 @@ pub(crate) mod project;
 #[path = "../../bootstrap/src/rebuilding.rs"]
 #[allow(dead_code, reason = "the bootstrap shows the sign")]
 mod rebuilding;
+pub mod sandbox;

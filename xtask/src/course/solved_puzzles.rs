@@ -56,7 +56,9 @@ impl SolvedPuzzles {
         let text = match intake::read(&self.path, LIMIT) {
             Ok(text) => text,
             Err(refused) if refused.is_missing() => return Ok(BTreeSet::new()),
-            Err(intake::Refused::Zipped | intake::Refused::NotText) => return Err(self.failure("is damaged", REPAIR)),
+            Err(intake::Refused::Zipped | intake::Refused::NotUtf8 { .. }) => {
+                return Err(self.failure("is damaged", REPAIR));
+            }
             Err(refused) => return Err(self.failure(&refused.to_string(), REPAIR)),
         };
         let damaged = |error| self.failure(&format!("is damaged: {error}"), REPAIR);

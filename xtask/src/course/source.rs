@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use intake::{Decoded, Encoding, Limit};
+use intake::Limit;
 
 use crate::course::{Chapter, Course, checkout};
 use crate::{Context, Failure};
@@ -96,22 +96,11 @@ impl Source {
             Source::Solutions => checkout::restore_advice(&unit.file),
             Source::Folder(_) => "Ask for the file again.".to_owned(),
         };
-        let bytes = intake::read_bytes(&unit.file, LIMIT).map_err(|refused| match refused.is_missing() {
-            true => format!("{path} is missing. {back}"),
-            false => format!("{path} {refused}. If it can't be repaired, {back}"),
-        })?;
-        let valid = str::from_utf8(&bytes).map_or_else(|error| error.valid_up_to(), str::len);
-        let line = bytes[..valid].iter().filter(|byte| **byte == b'\n').count() + 1;
         // rustc reads this very file, and it knows only UTF-8.
-        let instead = match intake::decode(bytes) {
-            Ok(Decoded { text, encoding: Encoding::Utf8 }) => return Ok(text),
-            Ok(Decoded { encoding: Encoding::Utf16, .. }) => " but UTF-16".to_owned(),
-            Ok(_) | Err(_) => format!("; the first invalid byte is in line {line}"),
-        };
-        Err(format!(
-            "{path} is not UTF-8 text{instead}. Save the file as UTF-8 in your editor: Rust reads nothing else. If it \
-             can't be repaired, {back}"
-        ))
+        intake::read(&unit.file, LIMIT).map_err(|refused| match refused.is_missing() {
+            true => format!("{path} is missing. {back}"),
+            false => format!("{path} {refused}. Is it beyond repair? {back}"),
+        })
     }
 }
 

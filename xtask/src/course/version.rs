@@ -37,7 +37,7 @@ impl File {
 
     /// The contents as TOML, read in the same way as a file on the disk; none if they are not TOML.
     pub(crate) fn table(&self) -> Option<toml::Table> {
-        Some(settings::of_text(&intake::decode(self.bytes.clone()).ok()?.text).ok()?.value)
+        Some(settings::of_text(intake::text(&self.bytes).ok()?).ok()?.value)
     }
 
     /// A number that changes with the contents, but not with the line ends that Windows gives it.

@@ -22,6 +22,7 @@ use crate::{Context, Course, Exit, Failure, Paint};
 
 mod nodes;
 mod readme;
+mod secrets;
 
 pub use crate::course::checkout::need_solutions;
 
@@ -122,7 +123,12 @@ fn make_with(root: &Path, folder: &Path, additions: &Additions<'_>) -> Result<St
     add_preset(&mut course, preset)?;
     let mut copy = cut(&course);
     choice_is_committed(root, &copy)?;
-    has_no_hidden_seeds(&copy)?;
+    if let Some((path, what)) = secrets::find(&copy) {
+        return Err(Failure::new(format!(
+            "No handout was made: {path} has {what}.\n\nStudents would get that file. Keep it outside the course, and use \
+             it from there.\nRemove it here or take out what is secret, commit, and run this again."
+        )));
+    }
     if let Some((path, source)) = leaks(&course, &copy, COPIED_LINES).first_key_value() {
         return Err(Failure::new(format!(
             "No handout was made: {path} has {COPIED_LINES} or more lines in a row from {source}.\n\n\
@@ -236,21 +242,6 @@ fn choice_is_committed(root: &Path, copy: &Version) -> Result<(), Failure> {
         "No handout was made: {0} is not as in your last commit.\n\nYou and your students would disagree on when a \
          chapter passes. Commit it, and run this again:\n  git add {0}\n  git commit",
         required::FILE
-    )))
-}
-
-/// The assignment files of a syllabus are handed out, and they are where an instructor is likely to write seeds.
-fn has_no_hidden_seeds(copy: &Version) -> Result<(), Failure> {
-    let has_seeds = |file: &File| {
-        file.table().is_some_and(|table| table.get("hidden").is_some_and(|hidden| hidden.get("seeds").is_some()))
-    };
-    let is_assignment = |path: &str| Path::new(path).starts_with(SYLLABUSES) && path.ends_with(".toml");
-    let Some((path, _)) = copy.iter().find(|(path, file)| is_assignment(path) && has_seeds(file)) else {
-        return Ok(());
-    };
-    Err(Failure::new(format!(
-        "No handout was made: {path} has hidden seeds.\n\nStudents would get them. Keep a copy of the file outside the \
-         course, and grade with that.\nTake the seeds out of this one, commit, and run this again."
     )))
 }
 

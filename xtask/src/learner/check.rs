@@ -3,6 +3,7 @@
 use report::{ChapterResult, ExerciseStatus, Summary};
 use serde::Serialize;
 
+use crate::build::sandbox;
 use crate::cli::CheckArgs;
 use crate::course::paths;
 use crate::course::progress::{self, Progress, Score, Sources, Standing};
@@ -41,6 +42,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let (targets, source) =
         paths::resolve(context, &args.targets, Source::from_options(args.root.as_deref(), args.solutions)?)?;
     let mut selection = target::select(&context.course, &targets)?;
+    sandbox::enter(context, &source, args.permission)?;
     if args.log.is_some() {
         return own_log::run(context, args, &selection, source);
     }

@@ -6,7 +6,7 @@
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::process::{ChildStdin, Command, Stdio};
+use std::process::{ChildStdin, Stdio};
 use std::thread;
 use std::time::Duration;
 
@@ -17,6 +17,7 @@ use report::terminal::sanitize;
 use crate::build::guest::{self, Guest, RAFT, STORE};
 use crate::build::programs::Programs;
 use crate::build::project::{self, Purpose};
+use crate::build::sandbox::{self, Needs};
 use crate::build::{cluster, fresh};
 use crate::cli::{LogExercise, RunArgs};
 use crate::course::progress::{self, Progress};
@@ -24,6 +25,7 @@ use crate::course::project::Project;
 use crate::course::source::Source;
 use crate::course::{lookup, playable};
 use crate::supervise::grade::PIPE_COLUMNS;
+use crate::system::files::cannot_write;
 use crate::system::interrupt::Guarded;
 use crate::system::lock::{self, Lock};
 use crate::system::meter::Meter;
@@ -47,6 +49,7 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
     if !playable::has_nodes(context, id) {
         return Err(no_nodes(context, id));
     }
+    sandbox::enter(context, &source, args.permission)?;
     let (guest, folder) = match args.log {
         None => (guest::of_exercise(context, &source, chapter, id), id.clone()),
         // The two logs write different files.
@@ -174,7 +177,9 @@ fn options(args: &RunArgs, folder: PathBuf, code: String) -> Options {
 /// Shows what the program says, and passes on what is typed. When this process ends, in whatever way, the program's
 /// input closes, and then the program ends too.
 fn relay(context: &Context, program: &Path, options: &Options) -> Result<Exit, Failure> {
-    let mut command = Command::new(program);
+    let folder = context.root.join(&options.folder);
+    let mut command =
+        sandbox::command(program, Needs::Cluster(&folder)).map_err(|error| cannot_write(&folder, &error))?;
     command.arg("cluster").arg(serde_json::to_string(options).expect("the folder is named in ASCII"));
     command.env("COLUMNS", context.paint.columns().unwrap_or(PIPE_COLUMNS).to_string());
     let child = Guarded::spawn(command.current_dir(&context.root).stdin(Stdio::piped()).stdout(Stdio::piped()))

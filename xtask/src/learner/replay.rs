@@ -3,6 +3,7 @@
 use report::message::{NoteKind, Undecided};
 use report::{CheckStatus, ExerciseResult};
 
+use crate::build::sandbox;
 use crate::cli::ReplayArgs;
 use crate::course::project::Project;
 use crate::course::source::Source;
@@ -28,6 +29,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
         wanted.try_for_each(|wanted| wanted.exercise.need_a_file("--as-test"))?;
     }
     let source = Source::from_options(args.root.as_deref(), args.solutions)?;
+    sandbox::enter(context, &source, args.permission)?;
     let stories = stories::folder(context, &source, None).filter(|_| !args.as_test);
     let own_log = args.log.is_some();
     let replay = Some(token.to_owned());

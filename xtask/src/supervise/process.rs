@@ -1,7 +1,8 @@
 //! One grading process: what it says, and when it has to be ended.
 
 use std::io::{self, Read};
-use std::process::{Command, Stdio};
+use std::path::Path;
+use std::process::Stdio;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -11,6 +12,7 @@ use report::frame::{Decoder, Frame, Line, NONCE_ENV, OptionalFrame};
 
 use super::slow::{Pace, SlowRun};
 use super::{Job, SLOW_RUN_FACTOR, State, Waiter};
+use crate::build::sandbox::{self, Needs};
 use crate::supervise::cause::{self, End};
 use crate::supervise::own_time::{OwnTime, SAMPLE_EVERY};
 use crate::system::interrupt::Guarded;
@@ -99,7 +101,9 @@ impl Run {
     pub(super) fn start(job: &Job, left: &[String], time: Option<Duration>, waiter: &dyn Waiter) -> io::Result<Run> {
         let nonce = nonce();
         let (reader, writer) = io::pipe()?;
-        let mut command = Command::new(&job.program);
+        let stories = job.options.iter().skip_while(|option| *option != "--stories").nth(1);
+        let stories = stories.map(|folder| Path::new(folder).join(&job.exercise));
+        let mut command = sandbox::command(&job.program, Needs::Check(stories.as_deref()))?;
         command.args(["--exercise", &job.exercise]);
         if !job.unlisted || left.len() < job.checks.len() {
             command.args(left.iter().flat_map(|name| ["--check", name]));

@@ -29,11 +29,22 @@ pub fn now_s() -> u64 {
 ///
 /// Any error of the file system; `path` is then unchanged.
 pub fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    replace(path, bytes, Readers::Usual)
+}
+
+/// Who may read a new file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Readers {
+    Usual,
+    Owner,
+}
+
+fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    fs::create_dir_all(folder)?;
+    if readers == Readers::Owner { create_private_folder(folder) } else { fs::create_dir_all(folder) }?;
     let name = path.file_name().ok_or_else(|| io::Error::other("the path names no file"))?.to_string_lossy();
     let beside = folder.join(format!(".{name}.{}.new", std::process::id()));
-    let written = write_successor(&beside, path, bytes).and_then(|()| fsync::rename(&beside, path));
+    let written = write_successor(&beside, path, bytes, readers).and_then(|()| fsync::rename(&beside, path));
     if written.is_err() {
         let _ = fs::remove_file(&beside);
     }
@@ -42,13 +53,13 @@ pub fn write_atomically(path: &Path, bytes: &[u8]) -> io::Result<()> {
 
 /// Writes the file that will replace `old`, with the mode and the owner of `old`.
 #[cfg(unix)]
-fn write_successor(new: &Path, old: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_successor(new: &Path, old: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
     let old = fs::symlink_metadata(old).ok().filter(fs::Metadata::is_file);
     // A killed process with the same id may have left one.
     let _ = fs::remove_file(new);
     // What replaces a private file is private from its first byte.
-    let mode = if old.is_some() { 0o600 } else { 0o666 };
+    let mode = if old.is_some() || readers == Readers::Owner { 0o600 } else { 0o666 };
     let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(new)?;
     if let Some(old) = old {
         // Only root may give a file away, and some file systems have neither owners nor modes.
@@ -59,7 +70,7 @@ fn write_successor(new: &Path, old: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 #[cfg(not(unix))]
-fn write_successor(new: &Path, _old: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_successor(new: &Path, _old: &Path, bytes: &[u8], _: Readers) -> io::Result<()> {
     fs::write(new, bytes)
 }
 
@@ -74,6 +85,32 @@ pub fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
         route if route.is_stream => route::write_to_stream(path, bytes),
         route => write_atomically(&route.end, bytes),
     }
+}
+
+/// Like [`write_through`], for marks, answers and secret seeds: only their owner can read the files and folders that this
+/// makes. A file that is there keeps its mode.
+///
+/// # Errors
+///
+/// Any error of the file system; a plain file is then unchanged.
+pub fn write_privately(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    match Route::to_file(path)? {
+        route if route.is_stream => route::write_to_stream(path, bytes),
+        route => replace(&route.end, bytes, Readers::Owner),
+    }
+}
+
+/// Makes a folder that only its owner can open, unless it is there. Missing folders above it get the usual mode.
+///
+/// # Errors
+///
+/// Any error of the file system.
+pub fn create_private_folder(folder: &Path) -> io::Result<()> {
+    folder.parent().map_or(Ok(()), fs::create_dir_all)?;
+    let mut builder = fs::DirBuilder::new();
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    builder.recursive(true).create(folder)
 }
 
 /// Writes a file of the course that a command keeps up to date.
@@ -100,7 +137,11 @@ pub fn keep(folder: &Path, name: &str, extension: &str, bytes: &[u8], time_s: u6
         let path = folder.join(format!("{name}-{date}{again}.{extension}"));
         // `create_new` decides between two processes that do this at the same moment.
         match OpenOptions::new().write(true).create_new(true).open(&path) {
-            Ok(mut file) => return file.write_all(bytes).and_then(|()| file.sync_all()).map(|()| path),
+            Ok(mut file) => {
+                // On a full disk, an empty file would look like the newest copy.
+                let written = file.write_all(bytes).and_then(|()| file.sync_all());
+                return written.inspect_err(|_| drop(fs::remove_file(&path))).map(|()| path);
+            }
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),
         }

@@ -55,7 +55,7 @@ impl fmt::Display for Unusable {
 
 impl std::error::Error for Unusable {}
 
-/// Reads a file, in any encoding that [`intake`] knows.
+/// Reads a file in UTF-8.
 ///
 /// # Errors
 /// If it can't be read, is larger than the limit, or is no `T`.

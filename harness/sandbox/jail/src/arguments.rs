@@ -47,6 +47,8 @@ pub(crate) fn write(cell: &Cell, parent: u32) -> Vec<OsString> {
     let conduct = match conduct {
         Conduct::Compiler => "compiler",
         Conduct::Worker => "worker",
+        Conduct::Supervised => "supervised",
+        Conduct::Cluster => "cluster",
     };
     let mut arguments: Vec<OsString> = Vec::new();
     for (option, paths) in [(READS, reads), (EXECUTES, executes), (WRITES, writes)] {
@@ -123,7 +125,14 @@ impl ParsedOptions {
                 self.conduct = Some(match value.to_str() {
                     Some("compiler") => Conduct::Compiler,
                     Some("worker") => Conduct::Worker,
-                    _ => return Err(format!("--conduct is compiler or worker, not `{}`", value.display())),
+                    Some("supervised") => Conduct::Supervised,
+                    Some("cluster") => Conduct::Cluster,
+                    _ => {
+                        return Err(format!(
+                            "--conduct is compiler, worker, supervised or cluster, not `{}`",
+                            value.display()
+                        ));
+                    }
                 });
             }
             _ => return Err(format!("there is no option `{}`", option.display())),

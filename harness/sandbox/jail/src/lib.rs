@@ -132,7 +132,7 @@ pub struct Limits {
 
 /// The kind of a jailed program, which decides the system calls that it may make.
 ///
-/// Both kinds of program may compute, allocate, start threads, read clocks and random numbers, use pipes, and send
+/// A compiler and a worker may compute, allocate, start threads, read clocks and random numbers, use pipes, and send
 /// signals to themselves. Neither may make sockets, signal or trace other processes, or leave its session or group.
 /// Neither may change the mode, owner, times or attributes of a file by its path, watch folders, use System V or POSIX
 /// queues and shared memory, mount, or raise a limit.
@@ -143,6 +143,20 @@ pub enum Conduct {
     /// May fork itself, and use the sockets that it was given, including descriptors that arrive over them. May not
     /// start a program. To run untrusted code, it forks, and the new process calls [`no_more_processes`].
     Worker,
+    /// A program that `cargo xtask` supervises, with untrusted code linked in, or rustc under cargo. It may start programs and
+    /// end them. It stays in its process group, with which its supervisor ends it. Before Linux 6.12, nothing keeps its
+    /// signals from other processes of the user.
+    Supervised,
+    /// The same, and it may use TCP, as the nodes of a real cluster do.
+    Cluster,
+}
+
+impl Conduct {
+    /// Whether the program's supervisor looks after its process group and its end.
+    #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "elsewhere nothing is jailed"))]
+    fn is_supervised(self) -> bool {
+        matches!(self, Conduct::Supervised | Conduct::Cluster)
+    }
 }
 
 /// The `paths` that exist. This is for lists of folders that not every system has, such as `/lib64`.

@@ -1,6 +1,9 @@
-//! Reads the text files that users bring: however they were saved, and only up to a limit.
+//! Reads text files in UTF-8, and only up to a limit.
 //!
-//! - [`read`]: a file, as text. [`read_bytes`] is its first half, and [`decode`] its second.
+//! The files of instructors may have other encodings. The crate `spreadsheet` reads those, so that a learner's first build
+//! has no tables of code pages.
+//!
+//! - [`read`]: a file, as text. [`read_bytes`] is its first half, and [`text`] its second.
 //! - [`Limit`]: how large a kind of file may be. `docs/files.md` lists them all.
 //! - [`Refused`]: why a file is not read, and what to do about it.
 //! - [`plain_spaces`]: text that was pasted from a web page or a word processor, with ordinary spaces.
@@ -11,10 +14,6 @@ use std::fmt;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
-
-mod encoding;
-
-pub use encoding::{Decoded, Encoding, decode};
 
 /// How large a kind of file may be. It is far above real use: a larger file is the wrong file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,8 +47,13 @@ pub enum Refused {
     TooLarge(Limit),
     /// It is a zip archive, as the files of Excel, LibreOffice and Word are.
     Zipped,
-    /// Its bytes are text in no encoding that is known here.
-    NotText,
+    /// It has to be UTF-8, and is not.
+    NotUtf8 {
+        /// The line of the first invalid byte.
+        line: usize,
+    },
+    /// It may have any encoding, but does not say which.
+    UnknownEncoding,
 }
 
 impl Refused {
@@ -69,7 +73,13 @@ impl fmt::Display for Refused {
             Refused::Zipped => {
                 out.write_str("is a workbook, a document or a zip archive, not text. Save it as CSV or as plain text")
             }
-            Refused::NotText => out.write_str("is not text in UTF-8, UTF-16 or Windows-1252. Save it as UTF-8"),
+            Refused::NotUtf8 { line } => {
+                write!(out, "is not UTF-8 text; the first invalid byte is in line {line}. Save it as UTF-8")
+            }
+            Refused::UnknownEncoding => out.write_str(
+                "is not UTF-8, and does not say which code page it is in. Save it as UTF-8 (in a spreadsheet, as \"CSV \
+                 UTF-8\"), or name its code page, as in --encoding windows-1252",
+            ),
         }
     }
 }
@@ -79,9 +89,32 @@ impl std::error::Error for Refused {}
 /// The text of a file, without a byte order mark. Its line ends are left as they are.
 ///
 /// # Errors
-/// Those of [`read_bytes`] and [`decode`].
+/// Those of [`read_bytes`] and [`text`].
 pub fn read(path: &Path, limit: Limit) -> Result<String, Refused> {
-    decode(read_bytes(path, limit)?).map(|decoded| decoded.text)
+    text(&read_bytes(path, limit)?).map(str::to_owned)
+}
+
+/// Bytes as UTF-8, without a byte order mark.
+///
+/// # Errors
+/// If they are anything else.
+pub fn text(bytes: &[u8]) -> Result<&str, Refused> {
+    match str::from_utf8(bytes) {
+        _ if is_zip(bytes) => Err(Refused::Zipped),
+        _ if is_wide(bytes) => Err(Refused::NotUtf8 { line: 1 }),
+        Ok(text) => Ok(text.trim_start_matches('\u{feff}')),
+        Err(error) => Err(Refused::NotUtf8 { line: bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count() }),
+    }
+}
+
+/// Whether a file begins as a zip archive does.
+pub fn is_zip(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"PK\x03\x04")
+}
+
+/// Whether a text begins as UTF-16 or UTF-32 does without a byte order mark. Its zeros would pass for UTF-8.
+pub fn is_wide(bytes: &[u8]) -> bool {
+    bytes.iter().take(2).any(|byte| *byte == 0)
 }
 
 /// The bytes of a file. It may be a pipe, such as a shell's `<(…)`.
@@ -139,6 +172,15 @@ mod tests {
         assert_eq!(read_of_size(1 << 20).unwrap().len(), 1 << 20);
         let message = read_of_size((1 << 20) + 1).unwrap_err().to_string();
         assert_eq!(message, "is too large: a note has at most 1 MiB. Check that it is the right file");
+    }
+
+    #[test]
+    fn only_utf_8_is_text_and_the_refusal_names_the_line() {
+        assert_eq!(text("\u{feff}Zoë".as_bytes()).unwrap(), "Zoë");
+        assert!(matches!(text(b"a\nb\nZo\xeb"), Err(Refused::NotUtf8 { line: 3 })));
+        for wide in [&b"\xff\xfea\0"[..], b"a\0b\0"] {
+            assert!(matches!(text(wide), Err(Refused::NotUtf8 { line: 1 })));
+        }
     }
 
     #[test]

@@ -54,7 +54,7 @@ fn progress_in(path: &Path) -> Result<Progress, String> {
         Err(refused) if refused.is_missing() => Ok(Progress::default()),
         Err(refused @ Refused::Unreadable(_)) => Err(refused.to_string()),
         Err(Refused::TooLarge(_)) => Err("is too large to be a record of progress".to_owned()),
-        Err(Refused::Zipped | Refused::NotText) => Err("is damaged".to_owned()),
+        Err(Refused::Zipped | Refused::NotUtf8 { .. } | Refused::UnknownEncoding) => Err("is damaged".to_owned()),
     }
 }
 

@@ -127,7 +127,7 @@ impl Assignment {
     /// Like [`Assignment::load`], and also returns the text of the file.
     pub(crate) fn load_with_text(path: &Path, course: &Course) -> Result<(Assignment, String), Failure> {
         let name = path.display().to_string();
-        let Settings { value, text } = settings::read(path, LIMIT).map_err(|error| unusable(&name, &error))?;
+        let Settings { value, text } = file::read(path, LIMIT).map_err(|error| unusable(&name, &error))?;
         let assignment = Reader { file: TomlFile { name: &name, text: &text }, course }.assignment(value)?;
         Ok((assignment, text))
     }

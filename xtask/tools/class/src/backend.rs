@@ -8,7 +8,7 @@ use std::path::Path;
 use xtask::Failure;
 
 use crate::assignment::Plan;
-use crate::cli::{AutograderArgs, GradeArgs, Outputs};
+use crate::cli::{AutograderArgs, GradeArgs, Outputs, PrepareArgs};
 use crate::exit::Exit;
 use crate::model::ClassReport;
 use crate::pages::OtherStudents;
@@ -81,7 +81,7 @@ pub trait Backend {
     ///
     /// # Errors
     /// If it can't be built, if the system can't jail and that is not allowed, or if no program runs.
-    fn self_test(&self, allow_unsandboxed: bool) -> Result<(), Failure>;
+    fn self_test(&self, args: &PrepareArgs) -> Result<(), Failure>;
 
     /// Reads an assignment for existing results. Returns [`Class::plan`] and [`Class::assignment`].
     ///

@@ -7,6 +7,7 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
+use spreadsheet::text::CodePage;
 
 use crate::assignment::zone::Zone;
 use crate::partition::Partition;
@@ -22,7 +23,7 @@ use crate::partition::Partition;
     override_usage = "cargo xtask grade [OPTIONS] <SUBMISSIONS>\n       cargo xtask grade merge [OPTIONS] <RESULTS>...\n       \
                       cargo xtask grade autograder [OPTIONS] <DIR>\n       cargo xtask grade prepare [OPTIONS]",
     after_help = "Exit status: 0 if every readable submission was graded, whatever the scores; 1 if something could \
-         not be graded; 2 if the command can't run as given; 130 if interrupted with Ctrl-C.\n\nSee \
+         not be graded, or a score is withheld; 2 if the command can't run as given; 130 if interrupted with Ctrl-C.\n\nSee \
          docs/grading/README.md for the full guide.\n\nIf your submissions folder has the same name as a subcommand, \
          write it as a path: ./merge"
 )]
@@ -30,6 +31,9 @@ pub struct Cli {
     /// A subcommand, instead of grading.
     #[command(subcommand)]
     pub command: Option<Command>,
+    /// Code page of the files that are not Unicode, such as windows-1250
+    #[arg(long, value_name = "NAME", global = true)]
+    pub encoding: Option<CodePage>,
     /// The arguments for grading.
     #[command(flatten)]
     pub grade: Option<GradeArgs>,
@@ -131,8 +135,11 @@ pub struct AutograderArgs {
 }
 
 /// The arguments of `prepare`.
-#[derive(Clone, Copy, Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub struct PrepareArgs {
+    /// Build only what this assignment needs (default: all chapters)
+    #[arg(long, value_name = "FILE")]
+    pub assignment: Option<PathBuf>,
     /// Don't fail if no sandbox is available (use this if you will grade on another machine, or without a sandbox)
     #[arg(long)]
     pub allow_unsandboxed: bool,

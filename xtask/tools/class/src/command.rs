@@ -10,18 +10,19 @@ use std::process::ExitCode;
 use std::thread;
 
 use clap::Parser;
+use spreadsheet::text::CodePage;
 use xtask::Failure;
 use xtask::course::checkout;
 use xtask::supervise::grade;
 use xtask::system::{interrupt, shell};
 
-use crate::adjust::{adjust, mark_out_of_time_not_graded};
 use crate::backend::{Backend, Class, PreparedGrader, ReportData};
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
 use crate::destinations::{self, Inputs};
+use crate::doubt;
 use crate::exit::Exit;
 use crate::formats::classroom50::RunnerEnvironment;
-use crate::formats::gradebook::Worksheet;
+use crate::formats::gradebook::{self, Worksheet};
 use crate::merge::{Merged, check_one_assignment, merge, replan};
 use crate::model::ClassReport;
 use crate::overrides::{self, Overrides};
@@ -47,13 +48,14 @@ pub fn main(backend: &dyn Backend) -> ExitCode {
 }
 
 fn run(cli: Cli, backend: &dyn Backend) -> Result<Exit, Failure> {
+    cli.encoding.into_iter().for_each(CodePage::assume);
     match (cli.command, cli.grade) {
         (Some(Command::Merge(args)), _) => merge_results(&args, backend),
         (Some(Command::Autograder(args)), _) => {
             destinations::check_autograder(&args)?;
             backend.autograder(&args).map(|()| Exit::Graded)
         }
-        (Some(Command::Prepare(args)), _) => backend.self_test(args.allow_unsandboxed).map(|()| Exit::Graded),
+        (Some(Command::Prepare(args)), _) => backend.self_test(&args).map(|()| Exit::Graded),
         (None, Some(args)) => match &args.oral {
             Some(folder) => oral(&args, folder, backend),
             None => grade(&args, &cli.outputs, backend),
@@ -85,7 +87,13 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     let share = read_for_run(args, &class, sheet.as_ref(), &mut claim)?;
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
     let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
-    overrides(&everybody(&claim, &names, &share))?;
+    let decided = overrides(&everybody(&claim, &names, &share))?;
+    let is_single = is_single_submission(args, &names);
+    // Whoever grades one submission wants to see how it does, and the message about a withheld score shows that.
+    if !is_single {
+        let marking = doubt::Marking { rule: class.plan.late.as_ref(), overrides: &decided, is_for_the_student: false };
+        doubt::check_before_grading(&share, marking)?;
+    }
     let ready = backend.prepare(args, &class)?;
     eprint!("{}", packaging::describe_submissions(&share));
     let header = header(args, &class, &ready, names.clone(), &share);
@@ -118,15 +126,12 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     let mut merged = Merged { missing_shares: Vec::new(), ..merge(vec![(folder.clone(), results)])? };
     let overrides = overrides(&roster)?;
     replaced::report(&folder, &merged, &Marking { backend, overrides: &overrides })?;
-    let is_single = is_single_submission(args, &names);
     if is_single || outputs.of_one().is_some() {
         leave_out_others(&mut merged, &names);
     }
     let others = if is_single { OtherStudents::Unknown } else { OtherStudents::among(&names, &merged) };
-    if sheet.is_none() {
-        print_how_to_get_times(&merged);
-    }
-    let exit = publish(backend, &merged, &others, &overrides, outputs)?;
+    let decisions = Decisions { overrides: &overrides, results: &folder, sheet: sheet.as_ref(), again: repeated(true) };
+    let exit = publish(backend, &merged, &others, &decisions, outputs)?;
     eprintln!("\n{}", describe_output_paths(&folder, outputs));
     if !merged.ungraded.is_empty() {
         eprintln!("\n{}", resume_instructions(&folder));
@@ -145,8 +150,8 @@ fn read_for_run(
     let mut moved = read_moved(class, &share, claim.earlier());
     let rule = class.plan.late.as_ref();
     if let Some(sheet) = sheet {
-        print_notes(&worksheet::add_all(sheet, &mut share, rule, args.worksheet_zone.as_ref()));
-        worksheet::add_all(sheet, &mut moved, rule, args.worksheet_zone.as_ref());
+        print_notes(&worksheet::add_all(sheet, &mut share, rule, args.worksheet_zone.as_ref())?);
+        worksheet::add_all(sheet, &mut moved, rule, args.worksheet_zone.as_ref())?;
     } else if args.resume && rule.is_some() {
         worksheet::check_no_time_is_lost(claim.earlier(), &share)?;
     }
@@ -156,12 +161,6 @@ fn read_for_run(
 
 fn load_worksheet(outputs: &Outputs) -> Result<Option<Worksheet>, Failure> {
     outputs.worksheet.as_deref().map(Worksheet::load).transpose()
-}
-
-fn print_how_to_get_times(merged: &Merged) {
-    if let Some(advice) = worksheet::how_to_get_times(merged.plan.late.as_ref(), &merged.class) {
-        eprintln!("note: {advice}");
-    }
 }
 
 /// The class that a run is given, and those who have results in its folder.
@@ -197,9 +196,10 @@ fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failur
     let load = |path: &PathBuf| store::load(path).map(|results| (path.clone(), results));
     let mut inputs: Vec<_> = args.results.iter().map(load).collect::<Result<_, _>>()?;
     check_one_assignment(&inputs)?;
-    if let Some(sheet) = load_worksheet(&args.outputs)? {
+    let sheet = load_worksheet(&args.outputs)?;
+    if let Some(sheet) = &sheet {
         for (_, results) in &mut inputs {
-            worksheet::add_emails(&sheet, results.header.submissions.iter_mut().map(|entry| &mut entry.origin));
+            worksheet::add_to_stored(sheet, &mut results.header.submissions);
         }
     }
     if let Some(assignment) = &args.assignment {
@@ -212,8 +212,9 @@ fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failur
     check_outputs(merged.class.len(), &args.outputs)?;
     destinations::check(&args.outputs, &Inputs::of_merge(args))?;
     let overrides = Overrides::load_for(&args.results, &roster, &merged.plan)?;
-    print_how_to_get_times(&merged);
-    let exit = publish(backend, &merged, &OtherStudents::among(&names, &merged), &overrides, &args.outputs)?;
+    let decisions =
+        Decisions { overrides: &overrides, results: &args.results[0], sheet: sheet.as_ref(), again: repeated(false) };
+    let exit = publish(backend, &merged, &OtherStudents::among(&names, &merged), &decisions, &args.outputs)?;
     describe_page_paths(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
     if !merged.missing_shares.is_empty() {
         eprintln!(
@@ -224,42 +225,53 @@ fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failur
     Ok(exit)
 }
 
+/// What the instructor has decided, here and in Moodle, and how they can decide more.
+struct Decisions<'d> {
+    overrides: &'d Overrides,
+    /// The results beside which the instructor's decisions are kept.
+    results: &'d Path,
+    sheet: Option<&'d Worksheet>,
+    /// The command that makes the same reports again.
+    again: String,
+}
+
 /// Makes the report and all outputs from it, and says what is missing from it.
 fn publish(
     backend: &dyn Backend,
     merged: &Merged,
     others: &OtherStudents,
-    overrides: &Overrides,
+    decisions: &Decisions<'_>,
     outputs: &Outputs,
 ) -> Result<Exit, Failure> {
     print_notes(&merged.notes);
     let mut report =
         ClassReport { not_graded: merged.ungraded.clone(), ..backend.report(&merged.plan, &merged.class)? };
-    let are_all_in_time = mark_out_of_time_not_graded(&mut report, &merged.class, overrides);
-    // A student who reads the report of their own submission needs the reason, and can hand in again.
-    if outputs.of_one().is_none() {
-        packaging::mark_unreadable_not_graded(&mut report, &merged.class, overrides);
-    }
-    let mut overrides = overrides.clone();
+    let mut overrides = decisions.overrides.clone();
     if let Some(option) = outputs.of_one().filter(|_| !overrides.members.is_empty()) {
         eprintln!("note: {option} has one score for a whole group, so overrides for its members are left out.");
         overrides.members.clear();
     }
-    print_notes(&adjust(&mut report, merged.plan.late.as_ref(), &overrides));
+    let rule = merged.plan.late.as_ref();
+    let marking = doubt::Marking { rule, overrides: &overrides, is_for_the_student: outputs.of_one().is_some() };
+    let file = overrides::path_for(decisions.results);
+    let record = file.with_file_name(store::EXPORTED);
+    let hand_grades = |report: &ClassReport| gradebook::hand_grades(report, decisions.sheet, &record);
+    let outcome = doubt::final_marks(&mut report, &merged.class, marking, hand_grades);
+    print_notes(&outcome.notes);
     backend.publish(ReportData { plan: &merged.plan, class: &merged.class, report: &report, others }, outputs)?;
+    if let Some(sheet) = decisions.sheet.filter(|_| outputs.gradebook.is_some()) {
+        print_notes(gradebook::record_export(&report, sheet, &record).as_slice());
+    }
     if !merged.ungraded.is_empty() {
         let names: Vec<&str> = merged.ungraded.iter().map(|one| one.name.as_str()).collect();
         eprintln!("\n{} not graded to the end, and without a score: {}", submissions(names.len()), names.join(", "));
     }
-    if !are_all_in_time {
-        eprintln!("\n{OUT_OF_TIME}");
+    if !outcome.withheld.is_empty() {
+        eprintln!("\n{}", doubt::describe(&outcome.withheld, &file, &decisions.again));
     }
-    let is_whole = are_all_in_time && merged.ungraded.is_empty() && merged.missing_shares.is_empty();
+    let is_whole = outcome.withheld.is_empty() && merged.ungraded.is_empty() && merged.missing_shares.is_empty();
     Ok(if is_whole { Exit::Graded } else { Exit::NotGraded })
 }
-
-const OUT_OF_TIME: &str = "Code that has used up its time may be correct, so it has no score. To give it more time, \
-    run your `grade` command again with --resume --time-factor 3. To give it points yourself, write an override.";
 
 /// Checks the requested reports first, rather than after hours of grading. Some are about one submission, and one needs
 /// its runner.
@@ -435,16 +447,16 @@ fn describe_page_paths(outputs: &Outputs) -> Vec<String> {
     lines
 }
 
-/// The command that resumes the run.
+/// How to resume the run.
 fn resume_instructions(folder: &Path) -> String {
+    format!("What is graded so far is kept in {}. To resume:\n\n    {}", folder.display(), repeated(true))
+}
+
+/// The command that is running, to be typed again.
+fn repeated(resumes: bool) -> String {
     let args: Vec<String> = std::env::args_os().skip(1).map(shell::word).collect();
-    let again = args.iter().any(|arg| arg == "--resume");
-    let resume = if again { "" } else { "--resume " };
-    format!(
-        "What is graded so far is kept in {}. To resume:\n\n    cargo xtask grade {resume}{}",
-        folder.display(),
-        args.join(" ")
-    )
+    let resume = if resumes && args.iter().all(|arg| arg != "--resume") { "--resume " } else { "" };
+    format!("cargo xtask grade {resume}{}", args.join(" "))
 }
 
 #[cfg(test)]

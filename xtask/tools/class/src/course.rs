@@ -17,9 +17,10 @@ use xtask::{Context, Failure};
 
 use crate::assignment::{AssignedExercise, Assignment, Plan};
 use crate::backend::{Backend, Class, ListedSubmission, PreparedGrader, ReportData};
-use crate::cli::{AutograderArgs, GradeArgs, Outputs};
+use crate::cli::{AutograderArgs, GradeArgs, Outputs, PrepareArgs};
 use crate::compile;
 use crate::digest::Digest;
+use crate::doubt::Doubt;
 use crate::exit::Exit;
 use crate::formats::autograder::{self, Settings};
 use crate::grader::Judges;
@@ -43,8 +44,7 @@ impl ThisCourse {
     fn judges(&self, args: &GradeArgs, assignment: Assignment) -> Result<(Judges, bool), Failure> {
         // Compilers' messages go into reports, not to a terminal.
         let context = self.0.plain();
-        let assigned = assignment.exercises.iter().map(|set| set.id.as_str());
-        let kit = build_toolchain(&context, &Chapters::for_exercises(&context.course, assigned))?;
+        let kit = build_toolchain(&context, &chapters_of(&assignment, &context.course))?;
         let jailed = match Jailer::new(kit.jailer.clone()).probe() {
             Ok(()) => true,
             Err(lack) if args.allow_unsandboxed => {
@@ -100,11 +100,13 @@ impl Backend for ThisCourse {
         Ok(PreparedGrader { grader: Box::new(judges), course: fingerprint(&self.0)?, jailed })
     }
 
-    fn self_test(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
+    fn self_test(&self, args: &PrepareArgs) -> Result<(), Failure> {
         let context = self.0.plain();
-        let kit = build_toolchain(&context, &Chapters::All)?;
+        let assignment = args.assignment.as_ref().map(|file| Assignment::load(file, &context.course)).transpose()?;
+        let chapters = assignment.as_ref().map_or(Chapters::All, |assignment| chapters_of(assignment, &context.course));
+        let kit = build_toolchain(&context, &chapters)?;
         let lack = match Jailer::new(kit.jailer.clone()).probe() {
-            Err(lack) if !allow_unsandboxed => return Err(no_jail_error(&lack)),
+            Err(lack) if !args.allow_unsandboxed => return Err(no_jail_error(&lack)),
             probed => probed.err(),
         };
         Judges::new(context, kit, lack.is_none(), None, &[], 1)?.self_test()?;
@@ -164,6 +166,10 @@ impl Backend for ThisCourse {
 /// How many exercises are worked on at a time.
 fn workers(args: &GradeArgs) -> usize {
     args.jobs.or_else(|| thread::available_parallelism().ok()).map_or(1, NonZeroUsize::get)
+}
+
+fn chapters_of(assignment: &Assignment, course: &Course) -> Chapters {
+    Chapters::for_exercises(course, assignment.exercises.iter().map(|set| set.id.as_str()))
 }
 
 /// Builds the tools for grading.
@@ -230,8 +236,8 @@ fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) ->
         Answer { exercise: set.id.clone(), path, source }
     };
     let answers: Vec<Answer> = assignment.exercises.iter().map(answer).collect();
-    let notes =
-        packaging::refusal_notes(&answers).into_iter().chain(found.notes.into_iter().map(Note::Other)).collect();
+    let mut notes = packaging::refusal_notes(&answers);
+    notes.extend(entry.doubts.iter().cloned().map(Note::Doubt).chain(found.notes.into_iter().map(Note::Other)));
     Submission { name: found.name, origin: entry.origin.clone(), answers, notes }
 }
 
@@ -262,6 +268,7 @@ pub(crate) fn graded(whole: &CompleteSubmission, course: &Course, assignment: &A
         hidden,
         notes: whole.notes.iter().map(Note::to_string).collect(),
         ungraded_exercises: ungraded.map(|part| part.exercise.clone()).collect(),
+        doubts: Doubt::among(&whole.notes),
     }
 }
 

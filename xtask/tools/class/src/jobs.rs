@@ -31,7 +31,8 @@ impl Jobs {
     /// # Errors
     /// When a folder can't be written.
     pub fn open(all: &Path) -> io::Result<Jobs> {
-        fs::create_dir_all(all)?;
+        // The jobs hold students' code.
+        xtask::system::files::create_private_folder(all)?;
         let gate = File::create(all.join(GATE))?;
         if fsync::lock(&gate, Access::Exclusive, IfBusy::Wait) == Locking::Held {
             remove_dead(all)?;

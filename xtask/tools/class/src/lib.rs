@@ -23,6 +23,7 @@
 //!
 //! - [`model`]: the result of a class; every report is made from it.
 //! - [`overrides`]: the instructor's decisions about individual students; [`adjust`]: applies those and late penalties.
+//! - [`doubt`]: withholds every score that the evidence leaves open.
 //! - `replaced`: tells the instructor what a new submission changes for a student who was graded before.
 //! - [`roster`]: whom an override can name: a submission, or one member of a group.
 //! - [`slips`]: the lines that results point at, and the lost points that have one cause.
@@ -46,6 +47,7 @@ pub mod course;
 mod destinations;
 pub mod digest;
 mod disk;
+pub mod doubt;
 pub mod exit;
 pub mod formats;
 pub mod grader;

@@ -5,6 +5,7 @@ use report::{ChapterResult, CheckResult, ExerciseResult};
 use serde::{Deserialize, Serialize};
 
 pub use crate::assignment::UpTo;
+use crate::doubt::Doubt;
 use crate::plain;
 
 mod adjustments;
@@ -40,7 +41,7 @@ pub struct ClassReport {
     pub not_graded: Vec<NotGraded>,
 }
 
-/// A submission without a score. The machine had trouble, or no file of it could be read.
+/// A submission without a score. The machine had trouble, no file of it could be read, or its score is in [doubt](crate::doubt).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotGraded {
     /// The name of its folder or archive, without the extension.
@@ -150,6 +151,9 @@ pub struct Graded {
     /// The exercises whose file was refused, or whose code has used up its time. The JSON says so only in their notes.
     #[serde(skip)]
     pub ungraded_exercises: Vec<String>,
+    /// What its evidence leaves open. The JSON has their causes among the notes.
+    #[serde(skip)]
+    pub doubts: Vec<Doubt>,
 }
 
 /// What an exercise earned.
@@ -309,6 +313,15 @@ impl Graded {
     pub(crate) fn recompute_score(&mut self) {
         self.marks.iter_mut().for_each(Mark::recompute_score);
         self.score = sum(self.marks.iter().map(|mark| mark.score));
+    }
+
+    /// The score if the late penalty were this.
+    pub(crate) fn score_with_penalty(&self, percent: f64) -> f64 {
+        sum(self.marks.iter().map(|mark| {
+            let mut mark = Mark { late: Some(Penalty { percent, ..Penalty::default() }), ..mark.clone() };
+            mark.recompute_score();
+            mark.score
+        }))
     }
 
     /// What the student may see once marks are final: the real points, and the stories of hidden seeds too. It has no

@@ -6,7 +6,7 @@ use std::{fs, io, thread};
 
 use xtask::course::{playable, target};
 use xtask::supervise::grade;
-use xtask::system::files::{cannot_write, write_text};
+use xtask::system::files::{cannot_write, create_private_folder, write_privately};
 use xtask::system::interrupt;
 use xtask::system::meter::Meter;
 use xtask::system::printed::sanitize;
@@ -31,6 +31,8 @@ pub(crate) struct Check {
     exercises: Vec<AssignedExercise>,
     /// Without them, a student could compute their own question at home.
     seeds: Vec<u64>,
+    /// The seed that was drawn because the instructor has given none.
+    drawn: Option<u64>,
     folder: PathBuf,
 }
 
@@ -40,15 +42,13 @@ impl Check {
         let ids = exercises(context, &args.oral_exercises, assignment)?;
         let exercises = assignment.exercises.iter().filter(|set| ids.contains(&set.id)).cloned().collect();
         create_empty_folder(folder)?;
-        let seeds: Vec<u64> = args.seed.iter().chain(&assignment.hidden.seeds).copied().collect();
-        if seeds.is_empty() {
-            eprintln!(
-                "note: with this command, a student can compute their own answers. To prevent that, give --seed a \
-                 large secret number, or put hidden seeds in the assignment."
-            );
-        }
+        let mut seeds: Vec<u64> = args.seed.iter().chain(&assignment.hidden.seeds).copied().collect();
+        let drawn = seeds.is_empty().then(getrandom::u64).transpose().map_err(|error| {
+            Failure::new(format!("This system gives no random numbers: {error}.\n\nGive --seed a large secret number."))
+        })?;
+        seeds.extend(drawn);
         let title = assignment.title.clone().unwrap_or_else(|| "Faultlines".to_owned());
-        Ok(Check { title, exercises, seeds, folder: folder.to_owned() })
+        Ok(Check { title, exercises, seeds, drawn, folder: folder.to_owned() })
     }
 
     /// Plays the code of all students, `workers` at a time, and writes the sheets.
@@ -68,8 +68,9 @@ impl Check {
         meter.clear();
         println!("{}", summary(&students));
         if students.iter().any(Student::has_question) {
-            for page in pages::all(&self.title, &students) {
-                write_text(&self.folder.join(page.path), &page.html)?;
+            for page in pages::all(&self.title, &students, self.drawn) {
+                let path = self.folder.join(page.path);
+                write_privately(&path, page.html.as_bytes()).map_err(|error| cannot_write(&path, &error))?;
             }
             eprintln!("\n{}", self.describe_sheet_paths());
         }
@@ -92,9 +93,7 @@ impl Check {
     fn describe_sheet_paths(&self) -> String {
         let [questions, students, answers] = [QUESTIONS, STUDENTS, ANSWERS].map(|name| self.folder.join(name));
         format!(
-            "Questions, to print: {}\nThe same, a file for each student: {}\nAnswers (for you only): {}\n\n`cargo xtask \
-             play --root` runs a student's code without a jail. Use it only in a virtual machine, or let the student \
-             play the token on their own computer.",
+            "Questions, to print: {}\nThe same, a file for each student: {}\nAnswers (for you only): {}",
             questions.display(),
             students.display(),
             answers.display()
@@ -140,7 +139,7 @@ fn exercises(context: &Context, named: &[String], assignment: &Assignment) -> Re
 /// Makes the folder. One that holds anything is refused: old questions would lie beside new answers.
 fn create_empty_folder(folder: &Path) -> Result<(), Failure> {
     let is_empty = || -> io::Result<bool> {
-        fs::create_dir_all(folder)?;
+        create_private_folder(folder)?;
         Ok(fs::read_dir(folder)?.next().is_none())
     };
     if is_empty().map_err(|error| cannot_write(folder, &error))? {

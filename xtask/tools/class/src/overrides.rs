@@ -8,21 +8,22 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use intake::{Limit, excerpt, plain_spaces};
+use intake::Limit;
 use serde::Deserialize;
-use toml::{Spanned, Value};
+use toml::Spanned;
 use xtask::Failure;
-use xtask::system::settings::{self, Settings, Unusable};
+use xtask::system::settings::{Settings, Unusable};
 
-use crate::assignment::file::TomlFile;
-use crate::assignment::late::{LateRule, Time};
-use crate::assignment::number::Number;
-use crate::assignment::{Plan, PlannedExercise};
-use crate::model::{ExtraCredit, Override, hundredths, label, sum};
+use self::written::{Reader, Written, WrittenDecision};
+use crate::assignment::Plan;
+use crate::assignment::file::{self, TomlFile};
+use crate::assignment::late::Time;
+use crate::model::{ExtraCredit, Override};
 use crate::plain;
 use crate::roster::{Member, Named, Roster};
 use crate::store;
-use crate::submissions::short_list;
+
+mod written;
 
 /// The name of the file in a folder of results.
 pub const FILE: &str = store::OVERRIDES;
@@ -38,10 +39,26 @@ pub struct Overrides {
     pub extra_credit: BTreeMap<(String, String), ExtraCredit>,
     /// The submissions that have another deadline, or are late by a stated number of days; each with the reason.
     pub timing: BTreeMap<String, (Timing, String)>,
+    /// Whether a submission counts, where the instructor has decided that.
+    pub counts: BTreeMap<String, bool>,
+    /// Whether its score replaces a grade that was given in Moodle.
+    pub replace_grade: BTreeMap<String, bool>,
+    /// What holds for everybody who has no entry of their own.
+    pub class: ClassDecisions,
     /// Which of those names are not submissions, but members of a group.
     pub members: BTreeMap<String, Member>,
     /// Names that match nobody, but may be members of a group in another share.
     pub unmatched: BTreeSet<String>,
+}
+
+/// The table `[class]`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ClassDecisions {
+    /// Whether work counts that was uploaded to Moodle, but never submitted.
+    pub drafts_count: Option<bool>,
+    /// Whether scores replace the grades that were given in Moodle.
+    pub replace_grades: Option<bool>,
 }
 
 /// What was decided about how late a submission is.
@@ -69,7 +86,7 @@ impl Overrides {
         let mut overrides = Overrides::default();
         for path in results.iter().map(|results| path_for(results)) {
             let name = path.display().to_string();
-            match settings::read(&path, LIMIT) {
+            match file::read(&path, LIMIT) {
                 Ok(Settings { value, text }) => {
                     overrides.add(&value, TomlFile { name: &name, text: &text }, class, plan)?
                 }
@@ -94,10 +111,30 @@ impl Overrides {
         self.marks.keys().chain(self.extra_credit.keys()).any(|(name, _)| is_of_it(name))
     }
 
+    /// What was decided about how late a submission is.
+    pub(crate) fn timing_of(&self, name: &str) -> Option<Timing> {
+        self.own_or_of_the_group(&self.timing, name).map(|(timing, _)| *timing)
+    }
+
+    /// Whether a submission counts, if that was decided.
+    pub(crate) fn counts(&self, name: &str) -> Option<bool> {
+        self.own_or_of_the_group(&self.counts, name).copied()
+    }
+
+    /// Whether its score may replace another grade in Moodle.
+    pub(crate) fn replaces_grade(&self, name: &str) -> bool {
+        self.own_or_of_the_group(&self.replace_grade, name).copied().or(self.class.replace_grades).unwrap_or(false)
+    }
+
+    fn own_or_of_the_group<'e, T>(&self, entries: &'e BTreeMap<String, T>, name: &str) -> Option<&'e T> {
+        entries.get(name).or_else(|| entries.get(&self.members.get(name)?.group))
+    }
+
     /// Adds what a text says.
     #[cfg(test)]
     pub(crate) fn read(&mut self, file: TomlFile<'_>, class: &[String], plan: &Plan) -> Result<(), Failure> {
-        let Settings { value, text } = settings::of_text(file.text).map_err(|error| unusable(file.name, &error))?;
+        let Settings { value, text } =
+            xtask::system::settings::of_text(file.text).map_err(|error| unusable(file.name, &error))?;
         self.add(&value, TomlFile { text: &text, ..file }, &Roster::of_names(class), plan)
     }
 
@@ -123,6 +160,25 @@ impl Overrides {
                 return Err(file.error_at(student.span(), what));
             }
         }
+        for WrittenDecision { student, counts, replace_grade } in &written.decisions {
+            let name = self.student(&reader, student)?;
+            let what = if counts.or(*replace_grade).is_none() {
+                "this decision changes nothing.\n\nGive it `counts` or `replace_grade`."
+            } else if counts.is_none_or(|counts| agrees(self.counts.entry(name.clone()), counts))
+                && replace_grade.is_none_or(|replaces| agrees(self.replace_grade.entry(name), replaces))
+            {
+                continue;
+            } else {
+                "another [[decision]] about this student says the opposite.\n\nLeave one of the two out."
+            };
+            return Err(file.error_at(student.span(), what));
+        }
+        let Some(class) = &written.class else { return Ok(()) };
+        if ![ClassDecisions::default(), *class.as_ref()].contains(&self.class) {
+            let what = "another share has a different table [class].\n\nMake them equal, or leave one out.";
+            return Err(file.error_at(class.span(), what));
+        }
+        self.class = *class.as_ref();
         Ok(())
     }
 
@@ -162,10 +218,14 @@ fn agrees<K: Ord, V: PartialEq>(entry: Entry<'_, K, V>, value: V) -> bool {
     }
 }
 
+/// A text as a string of TOML.
+pub(crate) fn quoted(text: &str) -> String {
+    // JSON's escapes are valid in TOML, which has one more character to escape.
+    serde_json::Value::from(text).to_string().replace('\u{7f}', "\\u007f")
+}
+
 /// An entry for an instructor to copy and fill in.
 pub fn template(student: &str, exercise: &str, points: f64) -> String {
-    // JSON's escapes are valid in TOML, which has one more character to escape.
-    let quoted = |text: &str| serde_json::Value::from(text).to_string().replace('\u{7f}', "\\u007f");
     let student = quoted(student);
     let exercise = quoted(exercise);
     let points = plain::points(points);
@@ -186,172 +246,6 @@ const EXAMPLE: &str = "Its entries look like these:\n\n\
     \x20 student = \"bob\"\n\
     \x20 days = 2\n\
     \x20 reason = \"Sent by email on Sunday.\"";
-
-/// The file as it is written.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Written {
-    #[serde(default, rename = "override")]
-    overrides: Vec<WrittenOverride>,
-    #[serde(default, rename = "extension")]
-    extensions: Vec<WrittenExtension>,
-    #[serde(default)]
-    late: Vec<WrittenLate>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct WrittenOverride {
-    student: Spanned<String>,
-    exercise: Spanned<String>,
-    points: Option<Spanned<Number<f64>>>,
-    extra_credit: Option<Spanned<Number<f64>>>,
-    reason: Spanned<String>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct WrittenExtension {
-    student: Spanned<String>,
-    until: Spanned<Value>,
-    reason: Spanned<String>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct WrittenLate {
-    student: Spanned<String>,
-    days: Number<u32>,
-    reason: Spanned<String>,
-}
-
-/// Validates the written file and turns it into overrides.
-struct Reader<'a> {
-    file: TomlFile<'a>,
-    class: &'a Roster,
-    plan: &'a Plan,
-}
-
-impl Reader<'_> {
-    /// Whom that name stands for. None if only the whole class can tell.
-    fn student(&self, written: &Spanned<String>) -> Result<Option<Named>, Failure> {
-        let name = &*excerpt(written.as_ref());
-        match &self.class.find(written.as_ref())[..] {
-            [] if self.class.may_lack_members() => return Ok(None),
-            [] => {}
-            [one] => return Ok(Some(one.clone())),
-            several => {
-                let names = short_list(several.iter().map(|one| format!("`{}`", plain::line(&one.name))));
-                let what = format!("`{}` can be several students.\n\nWrite one of these: {names}.", plain::line(name));
-                return Err(self.file.error_at(written.span(), &what));
-            }
-        }
-        let advice = match nearest(name, self.class.names()) {
-            Some(known) => format!("Did you mean `{}`?", plain::line(known)),
-            None => {
-                "Write the name as the reports have it. If this file is about another class, give this run a folder of \
-                     its own with --out DIR."
-                    .to_owned()
-            }
-        };
-        Err(self
-            .file
-            .error_at(written.span(), &format!("no submission is called `{}`.\n\n{advice}", plain::line(name))))
-    }
-
-    fn decisions(&self, entry: &WrittenOverride) -> Result<(Option<Override>, Option<ExtraCredit>), Failure> {
-        let set = self.exercise(&entry.exercise)?;
-        let points = entry.points.as_ref().map(|points| self.points(points, set)).transpose()?;
-        let extra = entry.extra_credit.as_ref().map(|points| self.extra_credit(points)).transpose()?;
-        if points.or(extra).is_none() {
-            let what = "this override changes nothing.\n\nGive it `points`, `extra_credit`, or both.";
-            return Err(self.file.error_at(entry.student.span(), what));
-        }
-        let reason = self.reason(&entry.reason)?;
-        let given = points.map(|points| Override { points, reason: reason.clone() });
-        Ok((given, extra.map(|points| ExtraCredit { points, reason })))
-    }
-
-    fn exercise(&self, written: &Spanned<String>) -> Result<&PlannedExercise, Failure> {
-        let typed = plain_spaces(written.as_ref());
-        let id = &*excerpt(typed.trim());
-        let ids = || self.plan.exercises.iter().map(|set| set.id.as_str());
-        self.plan.exercises.iter().find(|set| set.id == id).ok_or_else(|| {
-            let advice = match nearest(id, ids()) {
-                Some(known) => format!("Did you mean `{known}`?"),
-                None => format!("Its exercises are: {}.", ids().collect::<Vec<_>>().join(", ")),
-            };
-            let what = format!("the assignment has no exercise `{}`.\n\n{advice}", plain::line(id));
-            self.file.error_at(written.span(), &what)
-        })
-    }
-
-    fn points(&self, written: &Spanned<Number<f64>>, set: &PlannedExercise) -> Result<f64, Failure> {
-        let id = &set.id;
-        let points = written.as_ref().0;
-        if points.is_nan() || points < 0.0 || hundredths(points) > hundredths(set.points) {
-            let most = plain::points(set.points);
-            let part = label(id, set.up_to.as_ref());
-            let comma = if set.up_to.is_some() { "," } else { "" };
-            let what = format!(
-                "{part}{comma} can't earn {points} points.\n\nWrite the total that it earns: a number from 0 to {most}. \
-                 To give more, add a line such as `extra_credit = 2`."
-            );
-            return Err(self.file.error_at(written.span(), &what));
-        }
-        Ok(sum([points].into_iter()))
-    }
-
-    fn extra_credit(&self, written: &Spanned<Number<f64>>) -> Result<f64, Failure> {
-        let points = written.as_ref().0;
-        let most = sum(self.plan.exercises.iter().map(|set| set.points));
-        if !(1..=hundredths(most)).contains(&hundredths(points)) {
-            let what = format!(
-                "extra credit can't be {points} points.\n\nWrite the points to add: from 0.01 to {}, which the whole \
-                 assignment is worth.",
-                plain::points(most)
-            );
-            return Err(self.file.error_at(written.span(), &what));
-        }
-        Ok(sum([points].into_iter()))
-    }
-
-    fn extension(&self, until: &Spanned<Value>) -> Result<Timing, Failure> {
-        let zone = self.plan.late.as_ref().and_then(LateRule::zone);
-        let time = self.file.deadline(until, zone.as_ref())?.time;
-        match self.plan.late.as_ref().and_then(LateRule::due) {
-            Some(due) if time < due => {
-                let what = format!("this extension ends before the deadline, {due}.\n\nWrite a later time.");
-                Err(self.file.error_at(until.span(), &what))
-            }
-            _ => Ok(Timing::Extension(time)),
-        }
-    }
-
-    fn reason(&self, written: &Spanned<String>) -> Result<String, Failure> {
-        match written.as_ref().trim() {
-            "" => {
-                Err(self.file.error_at(written.span(), "the reason is empty.\n\nWrite one. The student will read it."))
-            }
-            reason => Ok(reason.to_owned()),
-        }
-    }
-}
-
-/// The name that `typed` may be a typo for, or a part of.
-fn nearest<'k>(typed: &str, known: impl Iterator<Item = &'k str>) -> Option<&'k str> {
-    const ALIKE: f64 = 0.8;
-    let typed = typed.to_lowercase();
-    let likeness = |known: &str| {
-        let known = known.to_lowercase();
-        let is_part = typed.len() >= 3 && known.contains(&typed);
-        // The Jaro-Winkler distance is large for short names with two letters swapped.
-        let is_slip = strsim::damerau_levenshtein(&typed, &known) == 1;
-        strsim::jaro_winkler(&typed, &known).max(if is_part || is_slip { ALIKE } else { 0.0 })
-    };
-    let alike = known.map(|known| (likeness(known), known)).filter(|(likeness, _)| *likeness >= ALIKE);
-    alike.max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, known)| known)
-}
 
 #[cfg(test)]
 mod tests;

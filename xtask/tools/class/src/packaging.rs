@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::model::{ClassReport, Origin};
-use crate::overrides::Overrides;
+use crate::doubt::{About, Doubt};
+use crate::model::Origin;
 use crate::plain;
 use crate::submissions::short_list;
-use crate::work::{Answer, CompleteSubmission, Note, Source, Submission};
+use crate::work::{Answer, Note, Source, Submission};
 
 /// A note for each reason for which files were refused. It need not be the student's fault: the grading user may be
-/// unable to read a folder.
+/// unable to read a folder. If other files were read, their points alone may be too few, which is a doubt.
 pub(crate) fn refusal_notes(answers: &[Answer]) -> Vec<Note> {
     let mut exercises: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for answer in answers {
@@ -18,10 +18,14 @@ pub(crate) fn refusal_notes(answers: &[Answer]) -> Vec<Note> {
             exercises.entry(why).or_default().push(answer.exercise.clone());
         }
     }
-    exercises
-        .into_iter()
-        .map(|(why, exercises)| Note::Refused { exercises: short_list(exercises), why: why.to_owned() })
-        .collect()
+    let has_code = answers.iter().any(|answer| matches!(answer.source, Source::Text(_)));
+    let doubt = (has_code && !exercises.is_empty()).then(|| {
+        let why =
+            format!("What was handed in for {} could not be read.", short_list(exercises.values().flatten().cloned()));
+        Note::Doubt(Doubt { about: About::RefusedFiles, why })
+    });
+    let refused = |(why, exercises): (&str, _)| Note::Refused { exercises: short_list(exercises), why: why.to_owned() };
+    exercises.into_iter().map(refused).chain(doubt).collect()
 }
 
 /// Text for the terminal: who handed in each submission and which files count, if it is from a platform or has notes.
@@ -44,23 +48,4 @@ fn describe_origin(origin: &Origin, name: &str) -> String {
     let late = origin.late.map(|late| if late { "late" } else { "on time" }.to_owned());
     let known = [id.map(|id| format!("id {id}")), origin.handed_in.clone(), late];
     known.into_iter().flatten().map(|fact| format!(", {fact}")).collect()
-}
-
-/// Removes the score of every submission of which no file could be read, because a grade book would treat its zero as a
-/// verdict on the code. A submission to which the instructor has given points keeps them.
-pub(crate) fn mark_unreadable_not_graded(
-    report: &mut ClassReport,
-    class: &[CompleteSubmission],
-    overrides: &Overrides,
-) {
-    let has_code =
-        |complete: &&CompleteSubmission| complete.parts.iter().any(|part| matches!(part.source, Source::Text(_)));
-    for complete in class.iter().filter(|complete| !has_code(complete) && !overrides.has_mark(&complete.name)) {
-        // The whole submission is not graded, so no note has to name exercises.
-        let reason = |note: &Note| {
-            let (Note::Refused { why, .. } | Note::Other(why)) = note;
-            why.trim_end_matches('.').to_owned()
-        };
-        report.mark_not_graded(&complete.name, complete.notes.iter().map(reason).collect());
-    }
 }

@@ -5,12 +5,11 @@ use std::path::Path;
 
 use xtask::Failure;
 
-use crate::adjust::{adjust, mark_out_of_time_not_graded};
 use crate::backend::Backend;
+use crate::doubt;
 use crate::merge::{Merged, merge};
 use crate::model::{ClassReport, Graded, Mark};
 use crate::overrides::{self, Overrides};
-use crate::packaging;
 use crate::plain;
 use crate::store::{self, Replacement, Unreported};
 
@@ -24,9 +23,9 @@ impl Marking<'_> {
     fn report(&self, merged: &Merged) -> Result<ClassReport, Failure> {
         let not_graded = merged.ungraded.clone();
         let mut report = ClassReport { not_graded, ..self.backend.report(&merged.plan, &merged.class)? };
-        mark_out_of_time_not_graded(&mut report, &merged.class, self.overrides);
-        packaging::mark_unreadable_not_graded(&mut report, &merged.class, self.overrides);
-        adjust(&mut report, merged.plan.late.as_ref(), self.overrides);
+        let marking =
+            doubt::Marking { rule: merged.plan.late.as_ref(), overrides: self.overrides, is_for_the_student: false };
+        doubt::final_marks(&mut report, &merged.class, marking, |_| Vec::new());
         Ok(report)
     }
 

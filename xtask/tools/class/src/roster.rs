@@ -64,11 +64,12 @@ impl Roster {
         self.read.insert(name.to_owned());
     }
 
-    /// Whether other shares may have members of groups, or email addresses, that are not known here. Only Gradescope's
-    /// export names members.
+    /// Whether other shares may have members of groups, or email addresses, that are not known here. Only the exports of
+    /// Gradescope and Classroom 50 name members.
     pub fn may_lack_members(&self) -> bool {
         let has_more_names = |origin: &Origin| match origin.platform {
             Platform::Moodle => origin.students.iter().any(|student| student.email.is_some()),
+            Platform::Classroom50 => origin.students.len() > 1,
             platform => platform == Platform::Gradescope,
         };
         self.read.len() < self.submissions.len() && self.submissions.values().flatten().any(has_more_names)

@@ -9,6 +9,7 @@
 //! not_graded.json                or else what could not be graded, and why
 //! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a later one began anew, or replaced or left out something
 //! overrides.toml                 the instructor's own file, which no run changes or moves
+//! exported.json                  the grades that were written into Moodle's worksheet
 //! lock                           held as long as a run is using the folder
 //! ```
 //!
@@ -51,10 +52,11 @@ const NOT_GRADED: &str = "not_graded.json";
 const LOCK: &str = "lock";
 const EARLIER: &str = "earlier";
 pub(crate) const OVERRIDES: &str = "overrides.toml";
+pub(crate) const EXPORTED: &str = gradebook::Exported::FILE;
 
 /// The files and folders that runs keep in a folder of results, whether they are there yet or not.
-pub(crate) fn paths_in(folder: &Path) -> [PathBuf; 6] {
-    [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER].map(|name| folder.join(name))
+pub(crate) fn paths_in(folder: &Path) -> [PathBuf; 7] {
+    [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER, EXPORTED].map(|name| folder.join(name))
 }
 
 /// Everything besides the source that a verdict depends on. Results of two identities are never mixed.

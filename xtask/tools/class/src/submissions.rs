@@ -16,6 +16,7 @@ use xtask::course::Course;
 use xtask::course::submission::MaxSize;
 
 use crate::assignment::Assignment;
+use crate::doubt::Doubt;
 use crate::model::Origin;
 use crate::work::Code;
 
@@ -26,6 +27,7 @@ mod archive;
 mod attach;
 pub(crate) mod autograded;
 mod choose;
+mod dated;
 mod exports;
 pub(crate) mod gather;
 pub(crate) mod handed_in;
@@ -103,6 +105,8 @@ pub struct Entry {
     pub name: String,
     /// What the platform says about the submission, if it comes from a platform's export.
     pub origin: Option<Origin>,
+    /// What its name, or the platform, leaves open.
+    pub doubts: Vec<Doubt>,
     location: Location,
     notes: Vec<String>,
 }

@@ -61,10 +61,6 @@ impl Extern {
 /// The package that compiles submissions in process; what it may use, learners may use.
 const PACKAGE: &str = "guests-even";
 
-/// The variable that asks for [`Chapters::Only`] those of the assignment. An autograder sets it, because its image grades
-/// one assignment. Elsewhere one build serves every assignment.
-pub const ONLY_ASSIGNED: &str = "FAULTLINES_ONLY_ASSIGNED";
-
 /// The chapters that can be graded with a toolchain. A chapter is built whole, because a submission may use all of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Chapters {
@@ -75,13 +71,11 @@ pub enum Chapters {
 }
 
 impl Chapters {
-    /// What to build in order to grade these exercises. See [`ONLY_ASSIGNED`].
+    /// What to build in order to grade these exercises.
     pub fn for_exercises<'a>(course: &Course, ids: impl IntoIterator<Item = &'a str>) -> Chapters {
-        if std::env::var_os(ONLY_ASSIGNED).is_none_or(|value| value.is_empty()) {
-            return Chapters::All;
-        }
         let found = ids.into_iter().flat_map(|id| course.written_as(id));
-        Chapters::Only(found.map(|(chapter, _)| chapter.id.clone()).collect())
+        let chapters: BTreeSet<String> = found.map(|(chapter, _)| chapter.id.clone()).collect();
+        if chapters.len() == course.chapters.len() { Chapters::All } else { Chapters::Only(chapters) }
     }
 
     fn ids<'a>(&'a self, course: &'a Course) -> Vec<&'a str> {

@@ -10,6 +10,7 @@ use std::fmt;
 use report::{ExerciseResult, ExerciseStatus};
 use serde::{Deserialize, Serialize};
 
+use crate::doubt::Doubt;
 use crate::model::{NOT_GRADED, Origin, Trust};
 
 /// What somebody handed in, reduced to what is graded.
@@ -25,7 +26,7 @@ pub struct Submission {
     pub notes: Vec<Note>,
 }
 
-/// Something that was noticed about a submission. Files of results hold it as its text.
+/// Something that was noticed about a submission. Files of results hold it as its text, unless it is a doubt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "StoredNote", into = "StoredNote")]
 pub enum Note {
@@ -36,6 +37,8 @@ pub enum Note {
         /// Why they were refused.
         why: String,
     },
+    /// Something is open that may change its score.
+    Doubt(Doubt),
     /// Anything else.
     Other(String),
 }
@@ -48,24 +51,34 @@ impl fmt::Display for Note {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Note::Refused { exercises, why } => write!(out, "{REFUSED_PREFIX}{exercises}{REFUSED_SEPARATOR}{why}"),
-            Note::Other(text) => out.write_str(text),
+            Note::Doubt(Doubt { why: text, .. }) | Note::Other(text) => out.write_str(text),
         }
     }
 }
 
 /// The released format of results has only the text of a note, so its kind is recovered when it is loaded.
 #[derive(Serialize, Deserialize)]
-#[serde(transparent)]
-struct StoredNote(String);
+#[serde(untagged)]
+enum StoredNote {
+    Text(String),
+    Doubt(Doubt),
+}
 
 impl From<Note> for StoredNote {
     fn from(note: Note) -> StoredNote {
-        StoredNote(note.to_string())
+        match note {
+            Note::Doubt(doubt) => StoredNote::Doubt(doubt),
+            note => StoredNote::Text(note.to_string()),
+        }
     }
 }
 
 impl From<StoredNote> for Note {
-    fn from(StoredNote(text): StoredNote) -> Note {
+    fn from(stored: StoredNote) -> Note {
+        let text = match stored {
+            StoredNote::Text(text) => text,
+            StoredNote::Doubt(doubt) => return Note::Doubt(doubt),
+        };
         match text.strip_prefix(REFUSED_PREFIX).and_then(|rest| rest.split_once(REFUSED_SEPARATOR)) {
             Some((exercises, why)) => Note::Refused { exercises: exercises.to_owned(), why: why.to_owned() },
             None => Note::Other(text),

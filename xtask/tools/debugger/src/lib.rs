@@ -18,6 +18,7 @@ use report::terminal::sanitize;
 use report::trail::{CODE_SLOT, Recording};
 use serde::Serialize;
 use xtask::build::programs::Programs;
+use xtask::build::sandbox;
 use xtask::course::checkout;
 use xtask::course::source::Source;
 use xtask::system::files::{cannot_write, write_if_changed};
@@ -57,9 +58,12 @@ pub struct Args {
     /// Debug the full run, even if a minimised one exists
     #[arg(long)]
     whole: bool,
-    /// Debug the code in DIR, which must have the same layout as exercises/
+    /// Debug the code in DIR, which must have the same layout as exercises/, in a sandbox
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
+    /// Whether that code may run without a sandbox.
+    #[command(flatten)]
+    permission: sandbox::Permission,
     /// Print the path of the page without opening a browser
     #[arg(long)]
     no_open: bool,
@@ -98,6 +102,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let context = painted.clone().plain();
     let meter = Meter::new();
     let source = Source::from_options(args.root.as_deref(), false)?;
+    sandbox::enter(&context, &source, args.permission)?;
     let subject = Subject::find(&context, args.target.as_deref(), source, &meter)?;
     if let Code::Project(project) = &subject.code {
         project.refuse_options(&[("--root", args.root.is_some())])?;

@@ -6,6 +6,7 @@
 //! - [`Entry`]: one student's score.
 //! - [`rows`]: entries in the columns of a [`Platform`].
 //! - [`Worksheet`]: entries in Moodle's grading worksheet; [`Participant`]: what it says about a student.
+//! - [`HandGrade`]: a grade in the worksheet that is not among those that were [`Exported`].
 
 mod entry;
 pub mod names;
@@ -18,4 +19,4 @@ mod worksheet;
 pub use entry::{Entry, left_out};
 pub use platform::{Platform, import_instructions, rows};
 pub use roster::id_in as participant_id;
-pub use worksheet::{Participant, Worksheet};
+pub use worksheet::{Exported, HandGrade, Participant, Worksheet};

@@ -5,7 +5,6 @@
 
 use std::collections::BTreeMap;
 
-use intake::Encoding;
 use unicode_normalization::UnicodeNormalization;
 
 use crate::entry::Entry;
@@ -22,11 +21,11 @@ pub(super) enum Rows {
 }
 
 /// The rows of each student. Only the first so many `columns` say who somebody is.
-pub(super) fn rows_of(students: &[Entry<'_>], rows: &[Vec<String>], columns: usize, encoding: Encoding) -> Vec<Rows> {
+pub(super) fn rows_of(students: &[Entry<'_>], rows: &[Vec<String>], columns: usize) -> Vec<Rows> {
     let by_id: BTreeMap<Option<&str>, Vec<usize>> = indexed(rows.iter().map(|row| id_in(&row[0])));
     let own = |student: &Entry<'_>| {
         let places = by_id.get(&student.id).into_iter().flatten().copied();
-        let places: Vec<usize> = places.filter(|index| has_name(&rows[*index], student.name, encoding)).collect();
+        let places: Vec<usize> = places.filter(|index| has_name(&rows[*index], student.name)).collect();
         if places.is_empty() { Rows::Missing } else { Rows::Found(places) }
     };
     let own: Vec<Rows> = students.iter().map(own).collect();
@@ -47,9 +46,16 @@ pub(super) fn rows_of(students: &[Entry<'_>], rows: &[Vec<String>], columns: usi
     (2..columns).map(with_groups_in).max_by_key(found).unwrap_or(own)
 }
 
-fn has_name(row: &[String], name: &str, encoding: Encoding) -> bool {
-    // A code page has lost or changed the letters that it lacks.
-    let is_kept = |c: &char| !c.is_ascii_digit() && (c.is_ascii() || encoding != Encoding::Windows1252);
+/// The rows of each student, whatever their names are.
+pub(super) fn rows_by_id(students: &[Entry<'_>], rows: &[Vec<String>]) -> Vec<Rows> {
+    let by_id = indexed(rows.iter().map(|row| id_in(&row[0])));
+    students.iter().map(|student| by_id.get(&student.id).cloned().map_or(Rows::Missing, Rows::Found)).collect()
+}
+
+fn has_name(row: &[String], name: &str) -> bool {
+    // A spreadsheet saves `?` for each letter that its code page lacks.
+    let has_lost_letters = row.get(1).is_some_and(|cell| cell.contains('?'));
+    let is_kept = |c: &char| !c.is_ascii_digit() && (c.is_ascii() || !has_lost_letters);
     let letters = |text: &str| alphanumeric(text).chars().filter(is_kept).collect::<String>();
     let name = letters(name);
     // With anonymous grading, everybody has the name in the first column: "Participant".

@@ -5,11 +5,11 @@
 //! same number in every row and is followed by "Yes" or "No". Then come the time of the submission, the time of the
 //! grade, and feedback. See `mod/assign/gradingtable.php` and `mod/assign/feedback/offline` in Moodle.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::SystemTime;
 
-use intake::{Decoded, Encoding, Limit};
+use intake::Limit;
 use spreadsheet::Row;
 use xtask::Failure;
 
@@ -18,8 +18,10 @@ use crate::plain::{self, hundredths};
 use crate::platform::last_modified;
 use crate::roster::{self, Rows, id_in};
 
+mod hand_grades;
 mod participants;
 
+pub use hand_grades::{Exported, HandGrade};
 pub use participants::Participant;
 
 /// A row has a few hundred bytes, unless it holds text that a student typed into Moodle.
@@ -40,7 +42,6 @@ pub struct Worksheet {
     grade: usize,
     /// The maximum grade.
     most: f64,
-    encoding: Encoding,
     /// When the file was written, if that is known.
     pub saved: Option<SystemTime>,
 }
@@ -51,8 +52,8 @@ impl Worksheet {
     /// # Errors
     /// If it can't be read, or is something else.
     pub fn load(path: &Path) -> Result<Worksheet, Failure> {
-        let bytes = intake::read_bytes(path, LIMIT).map_err(|refused| refused.to_string());
-        let worksheet = bytes.and_then(Worksheet::parse).map_err(|why| {
+        let text = spreadsheet::text::read(path, LIMIT).map_err(|refused| refused.to_string());
+        let worksheet = text.and_then(|text| Worksheet::parse(&text)).map_err(|why| {
             Failure::new(format!(
                 "{} {why}.\n\n--worksheet needs the file from Moodle's \"Download grading worksheet\", for an assignment \
                  that is graded with points.",
@@ -63,9 +64,8 @@ impl Worksheet {
     }
 
     /// Parses a worksheet. An error is the rest of a sentence that begins with the name of the file.
-    pub fn parse(bytes: Vec<u8>) -> Result<Worksheet, String> {
-        let Decoded { text, encoding } = intake::decode(bytes).map_err(|refused| refused.to_string())?;
-        let mut rows = spreadsheet::untrimmed_rows(&text);
+    pub fn parse(text: &str) -> Result<Worksheet, String> {
+        let mut rows = spreadsheet::untrimmed_rows(text);
         let mut header: Vec<String> =
             rows.next().ok_or("is empty")?.cells.iter().map(|it| it.trim().to_owned()).collect();
         if id_in(&header[0]).is_some() {
@@ -80,29 +80,34 @@ impl Worksheet {
         let numbered = rows.map(|row| participant(&row, header.len()).map(|cells| (row.line, cells)));
         let (lines, rows): (Vec<usize>, Vec<Vec<String>>) = numbered.collect::<Result<_, _>>()?;
         let (grade, most) = grade_column(&rows, &lines)?;
-        Ok(Worksheet { header, rows, grade, most, encoding, saved: None })
+        Ok(Worksheet { header, rows, grade, most, saved: None })
     }
 
     /// All rows of the worksheet, with the scores of these students and a time that lets Moodle take them.
     pub fn filled(&self, students: &[Entry<'_>], now: SystemTime, notes: &mut Vec<String>) -> Vec<Vec<String>> {
         let mut rows = self.rows.clone();
         let stamp = self.stamp(now, notes);
+        let mut zeros = BTreeSet::new();
         for (index, claims) in self.claims(students, notes) {
             let [entry] = claims[..] else {
                 notes.extend(claims.iter().map(|one| left_out(one.submission, "another submission has its row")));
                 continue;
             };
-            let share = if entry.max_score > 0.0 { entry.score / entry.max_score } else { 0.0 };
-            if share > 1.0 {
+            if entry.score > entry.max_score {
                 let name = plain::line(entry.submission);
                 notes.push(format!(
                     "{name} gets the maximum grade: Moodle takes no more. Enter the extra credit elsewhere."
                 ));
             }
-            rows[index][self.grade] = plain::points(share.min(1.0) * self.most);
+            rows[index][self.grade] = plain::points(self.scaled(entry));
+            zeros.extend((hundredths(self.scaled(entry)) == 0).then(|| plain::line(entry.submission)));
             if let Some((column, time)) = &stamp {
                 rows[index][*column].clone_from(time);
             }
+        }
+        if !zeros.is_empty() {
+            let names = Vec::from_iter(zeros).join(", ");
+            notes.push(format!("Some versions of Moodle skip a grade of 0. After the import, check that of {names}."));
         }
         let mark = self.decimal_mark();
         rows.iter_mut().for_each(|row| row[self.grade] = row[self.grade].trim().replace(['.', ','], mark));
@@ -112,16 +117,28 @@ impl Worksheet {
             notes
                 .push(format!("Moodle's maximum grade is {theirs}, so scores are scaled: {ours} points are {theirs}."));
         }
-        if self.encoding == Encoding::Windows1252 {
-            notes.push("The worksheet is not UTF-8, so it is read as Windows-1252.".to_owned());
-        }
         std::iter::once(self.header.clone()).chain(rows).collect()
+    }
+
+    /// A score as a grade of this worksheet.
+    fn scaled(&self, entry: &Entry<'_>) -> f64 {
+        if entry.max_score > 0.0 { (entry.score / entry.max_score).min(1.0) * self.most } else { 0.0 }
+    }
+
+    /// Where each of these students or groups is. With anonymous grading, the export and the worksheet have two words for
+    /// a participant, which a language may translate differently. Then only the ids count.
+    fn rows_of(&self, students: &[Entry<'_>]) -> Vec<Rows> {
+        let found = roster::rows_of(students, &self.rows, self.grade);
+        let is_anonymous = found.iter().all(|rows| *rows == Rows::Missing)
+            && students.windows(2).all(|pair| pair[0].name == pair[1].name)
+            && (students.len() > 1 || self.status_column() == Some(1));
+        if is_anonymous { roster::rows_by_id(students, &self.rows) } else { found }
     }
 
     /// The submissions that each row may belong to.
     fn claims<'g>(&self, students: &'g [Entry<'g>], notes: &mut Vec<String>) -> BTreeMap<usize, Vec<&'g Entry<'g>>> {
         let mut claims: BTreeMap<usize, Vec<&Entry<'_>>> = BTreeMap::new();
-        for (entry, rows) in students.iter().zip(roster::rows_of(students, &self.rows, self.grade, self.encoding)) {
+        for (entry, rows) in students.iter().zip(self.rows_of(students)) {
             let (places, note) = match rows {
                 Rows::Found(places) => (places, None),
                 Rows::Alike(places, name) => {
@@ -159,7 +176,7 @@ impl Worksheet {
                 "Moodle skips a row that was changed after {saved}, when the worksheet was saved. That protects newer \
                  feedback. If you have imported grades since then, download the worksheet again."
             ),
-            None => "The import replaces grades that you have changed by hand.".to_owned(),
+            None => "The import replaces grades that you have changed by hand since the download.".to_owned(),
         });
         Some((column, saved.unwrap_or_else(|| last_modified(now))))
     }

@@ -12,6 +12,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use xtask::build::sandbox;
 use xtask::course::lesson_plays::LessonPlays;
 use xtask::course::project::Project;
 use xtask::course::source::Source;
@@ -35,9 +36,12 @@ pub struct Args {
     /// Play with the reference solution instead of your work
     #[arg(long, conflicts_with = "root")]
     solutions: bool,
-    /// Play with the code in DIR, which must have the same layout as exercises/
+    /// Play with the code in DIR, which must have the same layout as exercises/, in a sandbox
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
+    /// Whether that code may run without a sandbox.
+    #[command(flatten)]
+    permission: sandbox::Permission,
     /// Play with the reference solution plus one planted bug (the lesson's puzzle gives its name)
     #[arg(long, value_name = "NAME", conflicts_with_all = ["root", "solutions"])]
     mutant: Option<String>,
@@ -67,6 +71,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         Some(name) => write_mutant(&context, &asked.exercise, name)?,
         None => Source::from_options(args.root.as_deref(), args.solutions)?,
     };
+    if args.root.is_some() {
+        sandbox::enter(&context, &source, args.permission)?;
+    }
     let is_ours = args.solutions || args.mutant.is_some();
     let plays = is_ours.then(|| LessonPlays::load(&context.root, &asked.exercise)).transpose().map_err(Failure::new)?;
     loopback::serve(&args.serving, &format!("The page for `{}`", asked.exercise), || {

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 use problems::Edition;
 use spreadsheet::headings::NamedColumns;
+use spreadsheet::text::CodePage;
 
 use crate::seed::Seed;
 use crate::sheet::MAX_COUNT;
@@ -18,6 +19,9 @@ pub struct Cli {
     pub command: Option<Command>,
     #[command(flatten)]
     pub draw: DrawArgs,
+    /// Code page of the files that are not Unicode, such as windows-1250
+    #[arg(long, value_name = "NAME", global = true)]
+    pub encoding: Option<CodePage>,
 }
 
 #[derive(Debug, Subcommand)]
@@ -82,6 +86,9 @@ pub struct MarkArgs {
     /// The grading worksheet downloaded from Moodle; a filled-in copy is written as the grade book
     #[arg(long, value_name = "FILE")]
     pub worksheet: Option<PathBuf>,
+    /// Replace the grades in the worksheet that were given by hand (default: keep them, and name the students)
+    #[arg(long, requires = "worksheet")]
+    pub replace_grades: bool,
 }
 
 /// One of a student's rows, in the order of the table.

@@ -22,10 +22,17 @@ pub fn run(args: DrawArgs) -> Result<String, Failure> {
     if args.list {
         return selection::list(&context.course, &args.targets, args.edition.unwrap_or(Edition::LATEST));
     }
+    let is_new = args.seed.is_none();
     let seed = Seed::choose(args.seed, args.edition)?;
     let selection = selection::select(&context.course, &args.targets, seed.edition())?;
     let columns = args.columns.unwrap_or_default();
     let class = args.students.map(|path| Class::load(&path, &columns, seed.edition())).transpose()?;
+    // With a seed, this may be the list from which sheets were handed out.
+    if let Some(why) = class.as_ref().and_then(Class::rounded_ids).filter(|_| is_new) {
+        return Err(Failure::new(format!(
+            "Nothing was written: {why}\n\nDownload the list again. Don't save it with a spreadsheet, or import its ids as text."
+        )));
+    }
     let scheme =
         args.scheme.map(|path| Scheme::load(&path, &selection.kinds, seed.edition())).transpose()?.unwrap_or_default();
     let sheet = Sheet { title: args.title, seed, kinds: selection.kinds, count: args.count.into(), scheme };

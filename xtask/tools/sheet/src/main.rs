@@ -37,6 +37,7 @@ mod tables;
 
 use std::process::ExitCode;
 
+use spreadsheet::text::CodePage;
 use xtask::system::{invocation, stdout};
 use xtask::{Exit, Failure};
 
@@ -57,6 +58,7 @@ fn main() -> ExitCode {
 
 /// Returns the text for the terminal.
 fn run(cli: Cli) -> Result<(String, Exit), Failure> {
+    cli.encoding.into_iter().for_each(CodePage::assume);
     match cli.command {
         Some(Command::Mark(args)) => marking::run(&args),
         None => Ok((drawing::run(cli.draw)?, Exit::Ok)),

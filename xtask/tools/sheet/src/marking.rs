@@ -37,7 +37,7 @@ pub fn run(args: &MarkArgs) -> Result<(String, Exit), Failure> {
             table.display()
         )));
     }
-    let book = book::write(&sheet.title, &marking, args.worksheet.as_deref())?;
+    let book = book::write(&sheet.title, &marking, args)?;
     let mut files = reports::files(&sheet, &marking);
     files.push(File::private(book::FILE, book.text));
     let kept = folder::renew(&out, &args.folder.join("marked-earlier"), &files)?;

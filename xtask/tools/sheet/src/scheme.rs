@@ -41,7 +41,7 @@ struct Written {
 
 impl Scheme {
     pub fn load(path: &Path, kinds: &[Kind], edition: Edition) -> Result<Scheme, Failure> {
-        let text = intake::read(path, LIMIT).map_err(|refused| format!("{refused}."));
+        let text = spreadsheet::text::read(path, LIMIT).map_err(|refused| format!("{refused}."));
         text.and_then(|text| Scheme::parse(&text, kinds, edition)).map_err(|why| {
             Failure::new(format!("{} {why}\n\ndocs/sheets.md has an example of a file for --scheme.", path.display()))
         })

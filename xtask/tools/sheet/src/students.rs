@@ -97,7 +97,7 @@ pub struct Class {
 
 impl Class {
     pub fn load(path: &Path, named: &NamedColumns, edition: Edition) -> Result<Class, Failure> {
-        let text = intake::read(path, LIMIT).map_err(|refused| refused.to_string());
+        let text = spreadsheet::text::read(path, LIMIT).map_err(|refused| refused.to_string());
         text.and_then(|text| Class::parse(&text, named, edition)).map_err(|why| {
             Failure::new(format!(
                 "{} {why}.\n\n--students needs a text file with one name on each line, or a CSV file with headings \
@@ -115,12 +115,18 @@ impl Class {
             [only] => format!("There is 1 student, {only}."),
             [first, .., last] => format!("There are {} students, from {first} to {last}.", self.students.len()),
         }];
-        lines.extend(self.formatted_id_warning());
+        lines.extend(self.rounded_ids().map(|why| format!("Warning: {why}")).or_else(|| self.formatted_id_warning()));
         lines.extend(self.notes.iter().take(MAX_NOTES).cloned());
         if self.notes.len() > MAX_NOTES {
             lines.push(format!("Further notes like these: {}.", self.notes.len() - MAX_NOTES));
         }
         lines.join("\n") + "\n\n"
+    }
+
+    /// Why the ids can't be the students' own, if a spreadsheet has rounded them.
+    pub fn rounded_ids(&self) -> Option<String> {
+        let id = self.students.iter().filter_map(|student| student.id.as_ref()).find(|id| lookup::is_rounded(id))?;
+        Some(format!("a spreadsheet has rounded the ids, so `{id}` has lost its last digits."))
     }
 
     /// Such an id can't be read as the plain number, because sheets that were handed out must keep their problems.

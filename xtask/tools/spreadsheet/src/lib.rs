@@ -3,9 +3,10 @@
 //! Spreadsheets separate cells by commas, semicolons or tabs, depending on the language of the system. They also leave
 //! rows of empty cells behind, and Excel reads the separator from a first line such as `sep=;`.
 //!
-//! [`headings`] says which columns hold the name and the id of a student.
+//! [`headings`] says which columns hold the name and the id of a student, and [`text`] turns a file into text.
 
 pub mod headings;
+pub mod text;
 
 use csv::StringRecord;
 

@@ -1,6 +1,6 @@
 //! The system calls that a jailed program may make, and with which arguments.
 //!
-//! There is one allowlist for each [`Conduct`]: for a compiler, and for a worker.
+//! There is one allowlist for each [`Conduct`].
 //!
 //! A call that isn't listed here doesn't exist for the program. These are left out on purpose, because landlock does
 //! not control them: calls that change the mode, owner, times or attributes of a path; truncation by a path; `inotify`
@@ -214,6 +214,22 @@ const COMPILER_OLDER: &[c_long] = &[libc::SYS_renameat];
 #[cfg(target_arch = "riscv64")]
 const COMPILER_OLDER: &[c_long] = &[];
 
+/// What a supervised program needs beyond a compiler's calls: to end the processes of its nodes, and to lock files.
+const SUPERVISED: &[c_long] = &[libc::SYS_kill, libc::SYS_flock];
+
+/// The calls of TCP.
+const CLUSTER: &[c_long] = &[
+    libc::SYS_bind,
+    libc::SYS_listen,
+    libc::SYS_accept4,
+    libc::SYS_connect,
+    libc::SYS_shutdown,
+    libc::SYS_getsockname,
+    libc::SYS_getpeername,
+    libc::SYS_getsockopt,
+    libc::SYS_setsockopt,
+];
+
 /// The extra calls that a worker needs: to use the sockets it was given, and to lock its processes in permanently.
 const WORKER: &[c_long] = &[
     libc::SYS_recvfrom,
@@ -248,18 +264,25 @@ pub(super) const GIVEN_UP_OLDER: &[c_long] = &[];
 /// `program` is what the launcher itself will pass to `execve`.
 pub(super) fn allowed(conduct: Conduct, pid: u32, program: &CStr) -> Vec<Allowed> {
     let of_conduct = match conduct {
-        Conduct::Compiler => [COMPILER, COMPILER_OLDER],
-        Conduct::Worker => [WORKER, &[]],
+        Conduct::Compiler => vec![COMPILER, COMPILER_OLDER],
+        Conduct::Worker => vec![WORKER],
+        Conduct::Supervised => vec![COMPILER, COMPILER_OLDER, SUPERVISED],
+        Conduct::Cluster => vec![COMPILER, COMPILER_OLDER, SUPERVISED, CLUSTER],
     };
     let lists = [COMMON, COMMON_OLDER].into_iter().chain(of_conduct);
     let mut allowed: Vec<Allowed> = lists.flatten().map(|&call| (call, Vec::new())).collect();
     allowed.extend(opening());
     allowed.extend(with_arguments(conduct));
-    if conduct == Conduct::Compiler {
+    if conduct != Conduct::Worker {
         // A pair that stays connected to itself. No datagram sockets, because they could send to any socket of the
         // system.
-        let pair = vec![Must::Be(0, libc::AF_UNIX as u32), Must::Have(1, SOCKET_TYPE, libc::SOCK_SEQPACKET as u32)];
-        allowed.push((libc::SYS_socketpair, vec![pair]));
+        let mut pairs = vec![socket(libc::AF_UNIX, libc::SOCK_SEQPACKET)];
+        // tokio passes signals through such a pair.
+        pairs.extend(conduct.is_supervised().then(|| socket(libc::AF_UNIX, libc::SOCK_STREAM)));
+        allowed.push((libc::SYS_socketpair, pairs));
+    }
+    if conduct == Conduct::Cluster {
+        allowed.push((libc::SYS_socket, vec![socket(libc::AF_INET, libc::SOCK_STREAM)]));
     }
     allowed.push(match conduct {
         // rustc ends its helper threads with signals. The programs that it starts may not, because their process ids
@@ -267,6 +290,7 @@ pub(super) fn allowed(conduct: Conduct, pid: u32, program: &CStr) -> Vec<Allowed
         Conduct::Compiler => (libc::SYS_tgkill, vec![vec![Must::Be(0, pid)]]),
         // Needed to abort. The processes that a worker forks restrict it to their own process id.
         Conduct::Worker => (libc::SYS_tgkill, vec![vec![Must::Be(2, libc::SIGABRT as u32)]]),
+        Conduct::Supervised | Conduct::Cluster => (libc::SYS_tgkill, Vec::new()),
     });
     if conduct == Conduct::Worker {
         // The only necessary `execve` is the launcher's own, so it is recognised by the address of its path. Afterwards
@@ -275,6 +299,10 @@ pub(super) fn allowed(conduct: Conduct, pid: u32, program: &CStr) -> Vec<Allowed
         allowed.push((libc::SYS_execve, vec![vec![Must::Point(0, program.as_ptr().addr() as u64)]]));
     }
     allowed
+}
+
+fn socket(family: i32, kind: i32) -> Vec<Must> {
+    vec![Must::Be(0, family as u32), Must::Have(1, SOCKET_TYPE, kind as u32)]
 }
 
 /// Allows opening files, but not truncating a file that is opened read-only. Before ABI 3, landlock treats that as
@@ -306,7 +334,9 @@ fn with_arguments(conduct: Conduct) -> Vec<Allowed> {
     ];
     let mut prctls = vec![libc::PR_SET_NAME, libc::PR_GET_NAME, libc::PR_SET_VMA];
     match conduct {
-        Conduct::Compiler => fcntls.extend([libc::F_GETLK, libc::F_SETLK, libc::F_SETLKW]),
+        Conduct::Compiler | Conduct::Supervised | Conduct::Cluster => {
+            fcntls.extend([libc::F_GETLK, libc::F_SETLK, libc::F_SETLKW]);
+        }
         // The first calls that `no_more_processes` makes.
         Conduct::Worker => prctls.extend([libc::PR_SET_NO_NEW_PRIVS, libc::PR_SET_PDEATHSIG]),
     }

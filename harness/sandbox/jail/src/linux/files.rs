@@ -9,7 +9,7 @@ use landlock::{
     RulesetAttr, RulesetCreated, RulesetCreatedAttr, RulesetError, RulesetStatus, Scope,
 };
 
-use crate::Cell;
+use crate::{Cell, Conduct};
 
 /// The oldest version of landlock that the launcher accepts.
 const MIN_ABI: ABI = ABI::V2;
@@ -31,7 +31,7 @@ pub(super) fn confine(cell: &Cell, program: Option<&Path>) -> Result<(), String>
         | AccessFs::RemoveFile
         | AccessFs::RemoveDir
         | AccessFs::Refer;
-    let mut rules = rules().map_err(|error| refused(&error))?;
+    let mut rules = rules(cell.conduct).map_err(|error| refused(&error))?;
     for (paths, access) in [(&cell.reads, read), (&cell.executes, execute), (&cell.writes, write)] {
         for path in paths {
             rules = allow(rules, path, access)?;
@@ -53,13 +53,13 @@ pub(super) fn confine(cell: &Cell, program: Option<&Path>) -> Result<(), String>
 }
 
 /// As many rules as the kernel knows, with nothing allowed yet. Whether they are enough is known only at the end.
-fn rules() -> Result<RulesetCreated, RulesetError> {
-    let rules = Ruleset::default()
-        .set_compatibility(CompatLevel::BestEffort)
-        .handle_access(AccessFs::from_all(NEWEST))?
-        .handle_access(AccessNet::from_all(NEWEST))?
-        .scope(Scope::from_all(NEWEST))?
-        .create()?;
+fn rules(conduct: Conduct) -> Result<RulesetCreated, RulesetError> {
+    let mut rules =
+        Ruleset::default().set_compatibility(CompatLevel::BestEffort).handle_access(AccessFs::from_all(NEWEST))?;
+    if conduct != Conduct::Cluster {
+        rules = rules.handle_access(AccessNet::from_all(NEWEST))?;
+    }
+    let rules = rules.scope(Scope::from_all(NEWEST))?.create()?;
     // The denied attempts of a jailed program would fill the system's audit log.
     rules.log_same_exec(false)
 }

@@ -15,7 +15,7 @@ use rustix::fs::Mode;
 use rustix::process::{self, Resource, Rlimit, Signal};
 use rustix::thread::{CapabilitySet, CapabilitySets, set_capabilities};
 
-use super::{files, filter};
+use super::{course, files, filter};
 use crate::arguments::{self, Order};
 use crate::{Cell, Conduct, Limits};
 
@@ -24,12 +24,14 @@ const STACK_BYTES: u64 = 8 << 20;
 
 /// Runs the launcher with its arguments: it becomes the program, or says on standard error why it can't.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let done = match arguments::read(arguments) {
-        Ok(Order::Probe) => probe(),
-        Ok(Order::Start { cell, parent, program }) => match start(&cell, parent, program) {
+    let arguments = Vec::from_iter(arguments);
+    let done = match course::start_if_ordered(&arguments).map(|()| arguments::read(arguments)) {
+        Err(message) => Err(message),
+        Ok(Ok(Order::Probe)) => probe(),
+        Ok(Ok(Order::Start { cell, parent, program })) => match start(&cell, parent, program) {
             Err(message) => Err(message),
         },
-        Err(message) => Err(format!("{message}. The launcher is started by the grader, not by hand.")),
+        Ok(Err(message)) => Err(format!("{message}. The launcher is started by the grader, not by hand.")),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
@@ -56,7 +58,10 @@ fn start(cell: &Cell, parent: u32, program: Vec<OsString>) -> Result<Infallible,
     let shown = OsStr::from_bytes(path.as_bytes());
 
     close_inherited()?;
-    leave_family(parent)?;
+    drop_privileges()?;
+    if !cell.conduct.is_supervised() {
+        leave_family(parent)?;
+    }
     limit(&cell.limits)?;
     files::confine(cell, Some(Path::new(shown)))?;
     filter::confine(cell.conduct, &path)?;
@@ -84,7 +89,16 @@ fn close_inherited() -> Result<(), String> {
     Ok(())
 }
 
-/// Starts a new session, drops privileges, and makes this process end when the parent ends.
+fn drop_privileges() -> Result<(), String> {
+    // If the machine runs out of memory, this process should be killed first. If this can't be set, the limits still
+    // hold.
+    let _ = fs::write("/proc/self/oom_score_adj", "1000");
+    let none = CapabilitySet::empty();
+    let none = CapabilitySets { effective: none, permitted: none, inheritable: none };
+    set_capabilities(None, none).map_err(|error| format!("can't give up the privileges of root: {error}"))
+}
+
+/// Starts a new session, and makes this process end when the parent ends.
 fn leave_family(parent: u32) -> Result<(), String> {
     process::umask(Mode::RWXG | Mode::RWXO);
     if let Err(error) = process::setsid() {
@@ -92,12 +106,6 @@ fn leave_family(parent: u32) -> Result<(), String> {
             "can't leave the session: {error}. Start the launcher without a process group of its own."
         ));
     }
-    // If the machine runs out of memory, this process should be killed first. If this can't be set, the limits still
-    // hold.
-    let _ = fs::write("/proc/self/oom_score_adj", "1000");
-    let none = CapabilitySet::empty();
-    let none = CapabilitySets { effective: none, permitted: none, inheritable: none };
-    set_capabilities(None, none).map_err(|error| format!("can't give up the privileges of root: {error}"))?;
     process::set_parent_process_death_signal(Some(Signal::KILL))
         .map_err(|error| format!("can't ask for a signal when the grader ends: {error}"))?;
     // If the parent ended before that, this process has a new parent, and the signal would never come.

@@ -1,6 +1,7 @@
 //! The jail itself, on systems that support it.
 
 mod calls;
+mod course;
 mod files;
 mod filter;
 mod launch;

@@ -1,11 +1,14 @@
 //! A TOML file that an instructor wrote, for errors that name the line to fix.
 
 use std::ops::Range;
+use std::path::Path;
 
+use intake::Limit;
+use serde::de::DeserializeOwned;
 use toml::{Spanned, Value};
 use xtask::Failure;
 use xtask::system::printed::sanitize;
-use xtask::system::settings;
+use xtask::system::settings::{self, Settings, Unusable};
 
 use super::deadline::{self, Deadline};
 use super::zone::Zone;
@@ -28,4 +31,9 @@ impl TomlFile<'_> {
         let text = written.as_ref().as_str().unwrap_or(&self.text[written.span()]);
         deadline::read(&intake::plain_spaces(text), zone).map_err(|what| self.error_at(written.span(), &what))
     }
+}
+
+/// Reads a TOML file of the instructor's.
+pub(crate) fn read<T: DeserializeOwned>(path: &Path, limit: Limit) -> Result<Settings<T>, Unusable> {
+    settings::of_text(&spreadsheet::text::read(path, limit).map_err(Unusable::Refused)?)
 }

@@ -30,6 +30,29 @@ pub struct LateRule {
     /// How many days late cost nothing.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub free_days: u32,
+    /// What happens if the evidence allows several penalties.
+    #[serde(default = "IfUnclear::of_earlier_results")]
+    pub if_unclear: IfUnclear,
+}
+
+/// What happens if the evidence allows several penalties.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum IfUnclear {
+    /// The submission has no score until the instructor decides.
+    #[default]
+    Withhold,
+    /// The evidence is taken at face value.
+    Assume,
+    /// The same, for results of 0.9.0 and before. They keep the scores that were reported for them, also with `merge
+    /// --assignment`.
+    AsReleased,
+}
+
+impl IfUnclear {
+    fn of_earlier_results() -> IfUnclear {
+        IfUnclear::AsReleased
+    }
 }
 
 fn is_zero(count: &u32) -> bool {
@@ -91,6 +114,14 @@ pub(super) struct WrittenLate {
     max_percent: Option<Spanned<Number<f64>>>,
     grace_minutes: Option<Number<u32>>,
     free_days: Option<Number<u32>>,
+    if_unclear: Option<WrittenIfUnclear>,
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum WrittenIfUnclear {
+    Withhold,
+    Assume,
 }
 
 impl WrittenLate {
@@ -113,6 +144,10 @@ impl WrittenLate {
             max_percent: self.max_percent.as_ref().map_or(Ok(100.0), percent)?,
             grace_minutes: self.grace_minutes.map_or(0, |minutes| minutes.0),
             free_days: self.free_days.map_or(0, |days| days.0),
+            if_unclear: match self.if_unclear {
+                None | Some(WrittenIfUnclear::Withhold) => IfUnclear::Withhold,
+                Some(WrittenIfUnclear::Assume) => IfUnclear::Assume,
+            },
         })
     }
 }

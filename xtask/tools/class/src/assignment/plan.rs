@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use xtask::Failure;
 use xtask::course::{Course, Exercise, lookup};
 
-use super::late::LateRule;
+use super::late::{IfUnclear, LateRule};
 use super::{AssignedCheck, AssignedExercise, Assignment, Hidden, UpTo, Visibility};
 
 /// The parts of an assignment that are needed to make a report from verdicts.
@@ -86,7 +86,11 @@ impl Plan {
             points: mine.points,
             ..graded.worth(&mine.id).unwrap_or(mine).clone()
         };
-        Plan { exercises: self.exercises.iter().map(worth).collect(), ..self.clone() }
+        let mut late = self.late.clone();
+        if graded.late.as_ref().is_some_and(|rule| rule.if_unclear == IfUnclear::AsReleased) {
+            late.iter_mut().for_each(|rule| rule.if_unclear = IfUnclear::AsReleased);
+        }
+        Plan { exercises: self.exercises.iter().map(worth).collect(), late, ..self.clone() }
     }
 
     fn worth(&self, exercise: &str) -> Option<&PlannedExercise> {

@@ -7,8 +7,9 @@ use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use ::gradebook::table::BYTE_ORDER_MARK;
 use xtask::course::{Course, stub};
-use xtask::system::files::write_through;
+use xtask::system::files::write_privately;
 use xtask::system::stdout::print;
 use xtask::system::wrap;
 use xtask::{Context, Failure};
@@ -35,7 +36,7 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
     let report = published.report;
     let similar = outputs.similar.then(|| find_similar(context, published.class));
     if let Some(path) = &outputs.csv {
-        write_table(path, &csv::write(report))?;
+        write_table(path, &format!("{BYTE_ORDER_MARK}{}", csv::write(report)))?;
     }
     if let Some(path) = &outputs.gradebook {
         let worksheet = outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
@@ -81,7 +82,7 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
 }
 
 fn write(path: &Path, text: &str) -> Result<(), Failure> {
-    write_through(path, text.as_bytes()).map_err(|error| cannot_write(path, &error))
+    write_privately(path, text.as_bytes()).map_err(|error| cannot_write(path, &error))
 }
 
 /// Writes a table of marks, without losing the marks of others that the file has.
@@ -163,7 +164,7 @@ fn write_handout(
     write_pages(&site, folder, others)?;
     if let Some(feedback) = feedback::write(report, |graded| site.student(graded)) {
         let path = folder.join(feedback::FILE);
-        write_through(&path, &feedback.zip).map_err(|error| cannot_write(&path, &error))?;
+        write_privately(&path, &feedback.zip).map_err(|error| cannot_write(&path, &error))?;
         feedback.notes.iter().for_each(|note| eprintln!("{}: {note}", path.display()));
     }
     write(&folder.join(HANDOUT_LIST), &site.list())
@@ -252,15 +253,15 @@ pub(super) fn folder(folder: &Path, files: &[File]) -> Result<(), Failure> {
     };
     for file in files {
         let path = folder.join(&file.path);
-        write_through(&path, &file.contents).map_err(|error| cannot_write(&path, &error))?;
+        write_privately(&path, &file.contents).map_err(|error| cannot_write(&path, &error))?;
         #[cfg(unix)]
         if file.executable {
-            let mode = std::os::unix::fs::PermissionsExt::from_mode(0o755);
+            let mode = std::os::unix::fs::PermissionsExt::from_mode(0o700);
             fs::set_permissions(&path, mode).map_err(|error| cannot_write(&path, &error))?;
         }
     }
     let zip = folder.with_extension("zip");
-    write_through(&zip, &autograder::zip(files)).map_err(|error| cannot_write(&zip, &error))
+    write_privately(&zip, &autograder::zip(files)).map_err(|error| cannot_write(&zip, &error))
 }
 
 #[cfg(test)]

@@ -22,7 +22,10 @@ pub(super) struct KeptTable {
 pub(super) fn keep_if_marks_are_lost(path: &Path, table: &str) -> io::Result<Option<KeptTable>> {
     let Route { end, is_stream: false, .. } = Route::to_file(path)? else { return Ok(None) };
     let Ok(bytes) = intake::read_bytes(&end, SCORES) else { return Ok(None) };
-    let names = intake::decode(bytes.clone()).map(|old| lost_rows(&old.text, table)).unwrap_or_default();
+    let names = lost_rows(
+        &spreadsheet::text::decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned()),
+        table,
+    );
     if names.is_empty() {
         return Ok(None);
     }

@@ -20,8 +20,6 @@ use xtask::Failure;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
-use crate::toolchain::ONLY_ASSIGNED;
-
 const SETUP: &str = include_str!("../../autograder/setup.sh");
 const RUN: &str = include_str!("../../autograder/run_autograder");
 
@@ -91,7 +89,7 @@ fn settings_text(settings: &Settings) -> Result<String, Failure> {
     Ok(format!(
         "# Read by setup.sh and run_autograder.\nTOOLCHAIN={version}\nALLOW_UNSANDBOXED={unsandboxed}\n\
          export RUSTUP_HOME=\"${{RUSTUP_HOME:-/opt/rust/rustup}}\"\nexport CARGO_HOME=\"${{CARGO_HOME:-/opt/rust/cargo}}\"\n\
-         export PATH=\"$CARGO_HOME/bin:$PATH\"\nexport {ONLY_ASSIGNED}=yes\n"
+         export PATH=\"$CARGO_HOME/bin:$PATH\"\n"
     ))
 }
 

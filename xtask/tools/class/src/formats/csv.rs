@@ -4,7 +4,7 @@
 //! course, then `notes`. A class from a platform has `id`, `late` and `handed_in` before the notes. If only a part of
 //! an exercise was set, the last column before the notes is `up_to`, and names the parts. A submission that
 //! could not be graded has `not_graded` as its trust, and no points, which is not the same as 0. A refused exercise has
-//! no points either. The file is UTF-8, with commas, and with the line ends of RFC 4180.
+//! no points either. The file is UTF-8 after a byte order mark, with commas, and with the line ends of RFC 4180.
 //!
 //! A spreadsheet reads a cell that begins with `=`, `+`, `-` or `@` as a formula, quoted or not, and a formula can run
 //! programs. Students choose the names. So a cell that could be a formula gets a `'` in front, and spreadsheets show it

@@ -93,6 +93,7 @@ fn put_together(name: &str, trust: Trust, chapters: Vec<ChapterResult>, hidden: 
         hidden: hidden.collect(),
         notes: Vec::new(),
         ungraded_exercises: Vec::new(),
+        doubts: Vec::new(),
     }
 }
 

@@ -8,13 +8,15 @@
 //! the grade".
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::time::SystemTime;
 
 use gradebook::table::{BYTE_ORDER_MARK, for_spreadsheets};
-use gradebook::{Entry, import_instructions, left_out};
+use gradebook::{Entry, Exported, HandGrade, import_instructions, left_out};
 
 use crate::formats::{csv, plain};
 use crate::model::{ClassReport, Graded, Platform, Student};
+use crate::submissions::short_list;
 
 pub use gradebook::Worksheet;
 
@@ -51,10 +53,44 @@ fn write_at(report: &ClassReport, worksheet: Option<&Worksheet>, now: SystemTime
         let skipped = |name| format!("{name} has more than full points. Moodle skips a grade above its maximum.");
         notes.extend(above.map(|(_, graded)| skipped(plain::line(&graded.name))));
     }
+    notes.extend(about_penalties(&students, platform));
     // The columns are the platform's, so the file has no place for this.
     notes.extend(report.describe_parts());
     notes.push(import_instructions(platform, worksheet.is_some()).to_owned());
     GradeBook { text: for_spreadsheets(rows), notes }
+}
+
+/// What only the instructor can know about the late penalties of these students.
+fn about_penalties(students: &[(&Student, &Graded)], platform: Platform) -> Option<String> {
+    let late = students.iter().filter(|(_, graded)| graded.marks.iter().any(|mark| mark.late.is_some()));
+    let names = short_list(late.map(|(student, _)| plain::line(&student.name)));
+    let advice = match platform {
+        Platform::Canvas | Platform::Moodle => "Turn off the platform's own penalty, or they lose points twice",
+        _ => "The export shows no extensions, so any that you gave on the platform must be in overrides.toml",
+    };
+    (!names.is_empty()).then(|| format!("A late penalty is included for {names}. {advice}."))
+}
+
+/// The submissions for which the `worksheet` has another grade that did not come from these results. `record` is the
+/// file of the grades that did.
+pub(crate) fn hand_grades(
+    report: &ClassReport,
+    worksheet: Option<&Worksheet>,
+    record: &Path,
+) -> Vec<(String, HandGrade)> {
+    let Some(worksheet) = worksheet else { return Vec::new() };
+    let entries = moodle_entries(report);
+    let grades = entries.iter().zip(worksheet.hand_grades(&entries, &Exported::load(record)));
+    grades.filter_map(|(entry, grade)| Some((entry.submission.to_owned(), grade?))).collect()
+}
+
+/// Adds the grades of this report to that `record`. Returns a note if it can't be written.
+pub(crate) fn record_export(report: &ClassReport, worksheet: &Worksheet, record: &Path) -> Option<String> {
+    Exported::load(record).with(worksheet, &moodle_entries(report)).save(record).err()
+}
+
+fn moodle_entries(report: &ClassReport) -> Vec<Entry<'_>> {
+    students(report, Platform::Moodle).0.into_iter().map(|(student, graded)| entry(student, graded)).collect()
 }
 
 /// The students that the platform can identify, and notes about the others.

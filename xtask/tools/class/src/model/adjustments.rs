@@ -64,6 +64,11 @@ pub struct Penalty {
 }
 
 impl Penalty {
+    /// Whether the work is late, but the grace period or the free days make that cost nothing.
+    pub(crate) fn is_forgiven(&self) -> bool {
+        self.percent == 0.0 && (self.grace_minutes > 0 || self.free_days > 0)
+    }
+
     /// The penalty in words. They are the same for every exercise of a submission.
     pub fn describe(&self) -> String {
         let times = match (self.due.map(late::format_time), self.handed_in.map(late::format_time)) {

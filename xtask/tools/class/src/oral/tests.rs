@@ -175,7 +175,7 @@ fn the_sheet_of_a_student_does_not_depend_on_what_the_step_does() {
         let asked = Ok(QuestionAndKey::new(&answer, &run, &step, &set(PART)));
         let student = Student { name: "<b>ada".to_owned(), sheets: vec![Sheet { exercise: "raft".to_owned(), asked }] };
         let (answers, questions): (Vec<_>, Vec<_>) =
-            pages::all("Homework", &[student]).into_iter().partition(|page| page.path == pages::ANSWERS);
+            pages::all("Homework", &[student], None).into_iter().partition(|page| page.path == pages::ANSWERS);
         (questions, answers[0].html.clone())
     };
     let (questions, answers) = sheets("<s>new", "<q>reply", "the-token");

@@ -2,6 +2,8 @@ use testkit::Scratch;
 
 use super::*;
 use crate::assignment::PlannedExercise;
+use crate::assignment::late::LateRule;
+use crate::model::sum;
 
 const ODD_NAME: &str = "a\"b\\c\n\u{7f}\u{1b}";
 

@@ -96,7 +96,7 @@ fn not_graded(report: &ClassReport) -> Markup {
             div.notice {
                 p {
                     strong { (count(report.not_graded.len(), "submission")) " not graded. " }
-                    "That says nothing about their code. Fix the cause, and grade again with --resume."
+                    "That says nothing about their code. Fix the cause and grade again with --resume, or decide it in overrides.toml."
                 }
                 ul { @for one in &report.not_graded { li { (name(&one.name)) ": " (shown(&one.describe())) } } }
             }

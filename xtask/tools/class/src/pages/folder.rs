@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use intake::Limit;
-use xtask::system::files::write_through;
+use xtask::system::files::write_privately;
 
 use super::Names;
 use super::{Audience, Site};
@@ -80,7 +80,7 @@ pub(crate) fn pages_in(folder: &Path) -> BTreeSet<PathBuf> {
 pub(super) fn write(site: &Site, folder: &Path) -> io::Result<BTreeSet<String>> {
     let mut written = BTreeSet::new();
     for page in site.pages() {
-        write_through(&folder.join(&page.path), sealed(&page.path, &page.html).as_bytes())?;
+        write_privately(&folder.join(&page.path), sealed(&page.path, &page.html).as_bytes())?;
         written.insert(page.path);
     }
     Ok(written)

@@ -61,8 +61,8 @@ impl Student {
     }
 }
 
-/// All files of the folder.
-pub(crate) fn all(title: &str, students: &[Student]) -> Vec<Page> {
+/// All files of the folder. `seed` is the secret one that was drawn for them, if any.
+pub(crate) fn all(title: &str, students: &[Student], seed: Option<u64>) -> Vec<Page> {
     let page = |path: &str, what: &str, content: Markup| {
         let content = html! { style { (PreEscaped(include_str!("oral.css"))) } (content) };
         Page { path: path.to_owned(), html: frame::page(&format!("{title}: {what}"), &[], content) }
@@ -72,7 +72,7 @@ pub(crate) fn all(title: &str, students: &[Student]) -> Vec<Page> {
     };
     let mut pages = vec![
         page(QUESTIONS, "questions", html! { @for student in students { (questions(student)) } }),
-        page(ANSWERS, "answers", answers(title, students)),
+        page(ANSWERS, "answers", answers(title, students, seed)),
     ];
     let mut names = Names::default();
     for student in students.iter().filter(|student| student.has_question()) {
@@ -103,17 +103,15 @@ fn question(title: &str, student: &str, exercise: &str, question: &Question) -> 
     }
 }
 
-fn answers(title: &str, students: &[Student]) -> Markup {
+fn answers(title: &str, students: &[Student], seed: Option<u64>) -> Markup {
     html! {
         section.sheet {
             p.eyebrow { (name(title)) ": oral check" }
             h1 { "Answers, for the teacher only" }
             p { "Each answer is what this student's code does. That need not be what correct code does." }
-            div.notice { p {
-                strong { code { "cargo xtask play --root" } " runs a student's code without a jail." }
-                " The code can then do whatever you can. Use it only in a virtual machine, or let the student play the \
-                 token on their own computer."
-            } }
+            @if let Some(seed) = seed {
+                p { "To get the same questions again, add " code { "--seed " (seed) } ". Keep that number secret." }
+            }
             ul.notes { @for (index, student) in students.iter().enumerate() { li {
                 (name(&student.name)) ":"
                 @for (exercise, _) in student.asked() { " " a href={ "#" (anchor(index, exercise)) } { (exercise) } }

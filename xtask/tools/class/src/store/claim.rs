@@ -13,7 +13,7 @@ use super::absent::{Absent, Displaced, counted};
 use super::disk::{self, UNFINISHED};
 use super::load::{self, Results, read_part};
 use super::replaced::{self, Unreported};
-use super::{BUNDLE, Bundle, EARLIER, HEADER, Header, LOCK, NOT_GRADED, OVERRIDES, PARTS, Store, part_path};
+use super::{BUNDLE, Bundle, EARLIER, EXPORTED, HEADER, Header, LOCK, NOT_GRADED, OVERRIDES, PARTS, Store, part_path};
 use crate::run::VerdictSink;
 use crate::work::Submission;
 
@@ -53,7 +53,7 @@ impl LockedFolder {
     pub fn take(folder: &Path, resume: bool) -> Result<LockedFolder, Failure> {
         let cannot = |error: io::Error| cannot_use(folder, &error);
         let names = names_in(folder).map_err(cannot)?;
-        let known = [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER];
+        let known = [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER, EXPORTED];
         // This includes the files that editors keep beside it: `overrides.toml~`, `.overrides.toml.swp`.
         let is_overrides = |name: &str| name.contains(OVERRIDES);
         let ours =

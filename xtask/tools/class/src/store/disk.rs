@@ -5,6 +5,8 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use xtask::system::files;
+
 use crate::digest::Digest;
 
 /// The extension of a file until it is complete. A leftover file with this extension is useless.
@@ -27,22 +29,23 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut file = File::create(path)?;
+    let mut options = File::options();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    let mut file = options.write(true).create(true).truncate(true).open(path)?;
     file.write_all(bytes)?;
     fsync::file(&file, File::sync_all)
 }
 
-/// Makes a folder and its parents. A folder's entry is stored in its parent, so the parent is synced as well.
+/// Makes a folder and its parents, which only their owner can open. A folder's entry is stored in its parent, so the parent
+/// is synced as well.
 pub fn make_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());
     }
     let above = folder.parent().filter(|above| !above.as_os_str().is_empty()).unwrap_or(Path::new("."));
     make_folder(above)?;
-    match fs::create_dir(folder) {
-        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
-        made => made.and_then(|()| fsync::folder(above)),
-    }
+    files::create_private_folder(folder).and_then(|()| fsync::folder(above))
 }
 
 /// How many characters of a name are kept in the name of its file. Even at four bytes each, the whole file name fits

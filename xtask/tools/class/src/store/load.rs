@@ -131,7 +131,7 @@ pub(super) fn read_part(
     let text = match intake::read(&path, ONE) {
         Ok(text) => text,
         Err(refused) if refused.is_missing() => return Ok(None),
-        Err(Refused::NotText | Refused::Zipped) => return Err(because("is damaged")),
+        Err(Refused::NotUtf8 { .. } | Refused::Zipped) => return Err(because("is damaged")),
         Err(refused) => return Err(because(&refused.to_string())),
     };
     let file: VerdictFile<VerdictRecord> = serde_json::from_str(&text).map_err(|_| because("is damaged"))?;
@@ -154,7 +154,7 @@ pub(super) fn parse<T: DeserializeOwned>(path: &Path, limit: Limit) -> Result<T,
         let why = match refused {
             // As a build's artifacts are downloaded.
             Refused::Zipped => "is a zip archive. Unpack it".to_owned(),
-            Refused::NotText => "is damaged, or no results at all".to_owned(),
+            Refused::NotUtf8 { .. } => "is damaged, or no results at all".to_owned(),
             refused => refused.to_string(),
         };
         Failure::new(format!(

@@ -13,6 +13,7 @@ use xtask::Failure;
 
 use super::Listing;
 use crate::assignment::late::{self, LateRule, Time};
+use crate::doubt::Doubt;
 use crate::model::{Origin, Platform, Student};
 
 const FILE: &str = "submission_metadata.json";
@@ -90,7 +91,7 @@ pub fn add_times(listing: &mut Listing, path: &Path, rule: &LateRule) -> Result<
     listing.notes.extend(metadata.other_deadline(rule));
     for entry in &mut listing.entries {
         entry.origin = Some(metadata.origin(&entry.name));
-        entry.notes.extend(metadata.after_closing());
+        entry.doubts.extend(metadata.after_closing());
     }
     Ok(())
 }
@@ -140,12 +141,12 @@ impl Metadata {
     }
 
     /// After the last date only staff can upload, and the time is then that of their upload.
-    fn after_closing(&self) -> Option<String> {
+    fn after_closing(&self) -> Option<Doubt> {
         let closed = self.own(|dates| dates.late_due_date).max(self.own(|dates| dates.due_date))?.0;
         (self.created_at.0 - closed >= MINUTE).then(|| {
-            "This was uploaded after Gradescope's last date for it. If your instructor uploaded it for you, ask for an \
-             extension: the time of the upload counts."
-                .to_owned()
+            let why = "This was uploaded after Gradescope's last date for it, which only staff can do. So it is not known when \
+                       the student handed it in. An extension on Gradescope that covers the upload decides that.";
+            Doubt::time(None, Some(self.created_at.0), why)
         })
     }
 }

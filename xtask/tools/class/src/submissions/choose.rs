@@ -7,7 +7,8 @@
 
 use std::collections::BTreeSet;
 
-use intake::{Decoded, Encoding, Refused};
+use intake::Refused;
+use spreadsheet::text::decode;
 
 use super::gather::{Candidate, Gatherer, Role, display_path};
 use super::{Refusal, short_list};
@@ -74,7 +75,7 @@ fn one_of<'c>(best: &[&'c Candidate], exercise: &str) -> Result<&'c Candidate, R
 
 /// Whether two files have the same code, however they were saved.
 fn is_same(one: &Candidate, other: &Candidate) -> bool {
-    let code = |bytes: &[u8]| intake::decode(bytes.to_vec()).ok().map(|decoded| decoded.text);
+    let code = |bytes: &[u8]| decode(bytes).ok();
     let (Ok(one), Ok(other)) = (&one.content, &other.content) else { return false };
     one == other || code(one).is_some_and(|one| Some(one) == code(other))
 }
@@ -92,13 +93,13 @@ pub(crate) fn text(candidate: &Candidate) -> Result<Text, Refusal> {
     let bytes = candidate.content.clone().map_err(|reason| Refusal::new(format!("{path} {reason}")))?;
     // rustc skips the mark. It stays in the text, because `--resume` compares that with the text that was stored.
     let mark = Some("\u{feff}").filter(|mark| bytes.starts_with(mark.as_bytes())).unwrap_or_default();
-    let Decoded { text, encoding } = intake::decode(bytes).map_err(|refused| match refused {
+    let text = decode(&bytes).map_err(|refused| match refused {
         Refused::Zipped => {
             Refusal::new(format!("{path} is a document or an archive, not text. Hand in the code itself."))
         }
         _ => Refusal::new(format!("{path} {refused}.")),
     })?;
-    let note = (encoding != Encoding::Utf8).then(|| format!("{path} is not UTF-8, so it is read as {encoding}."));
+    let note = intake::text(&bytes).is_err().then(|| format!("{path} is not UTF-8, so it was converted."));
     Ok(Text { text: format!("{mark}{text}"), note })
 }
 

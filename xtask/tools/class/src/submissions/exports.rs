@@ -3,7 +3,7 @@
 //! Students choose the names of their files, and on some platforms their own names. So a name is parsed from its
 //! beginning, which the platform writes, and all of it goes through [`shown`].
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 use std::io;
 
@@ -12,6 +12,7 @@ use xtask::Failure;
 use super::shown;
 use super::walk::Location;
 use crate::disk::Kind;
+use crate::doubt::Doubt;
 use crate::model::{Origin, Platform, Student};
 use crate::submissions::tree::Tree;
 
@@ -39,6 +40,16 @@ pub(crate) struct Found {
     pub origin: Option<Origin>,
     pub location: Location,
     pub notes: Vec<String>,
+    pub doubts: Vec<Doubt>,
+}
+
+impl Found {
+    /// A submission that is named after its folder, or after its archive without the `end`.
+    pub(crate) fn plain(name: &str, end: &str, location: Location) -> Found {
+        let full_name = name.to_owned();
+        let name = name[..name.len() - end.len()].to_owned();
+        Found { name, full_name, origin: None, location, notes: Vec::new(), doubts: Vec::new() }
+    }
 }
 
 /// What a platform has put into a folder.
@@ -81,7 +92,7 @@ impl ClassFolder {
     /// The text of a file in it, or why it is not read, as the rest of a sentence that begins with its name.
     fn text(&self, name: &str, limit: intake::Limit) -> Result<String, String> {
         let bytes = self.tree.read(OsStr::new(name), limit.bytes())?;
-        intake::decode(bytes).map(|decoded| decoded.text).map_err(|refused| format!("{refused}."))
+        spreadsheet::text::decode(&bytes).map_err(|refused| format!("{refused}."))
     }
 
     /// The names of the folders in it.
@@ -124,8 +135,21 @@ impl Export {
             due: None,
             extended_to: None,
         });
-        self.found.push(Found { name, full_name, origin, location, notes: Vec::new() });
+        self.found.push(Found { name, full_name, origin, location, notes: Vec::new(), doubts: Vec::new() });
         self.found.last_mut().expect("one was just added")
+    }
+
+    /// Doubts the submissions that share a student's id. In a grade book, the later row would win.
+    fn doubt_shared_ids(&mut self) {
+        let ids = |found: &Found| {
+            Vec::from_iter(found.origin.iter().flat_map(|it| &it.students).filter_map(|it| it.id.clone()))
+        };
+        let mut counts = BTreeMap::<String, usize>::new();
+        self.found.iter().flat_map(ids).for_each(|id| *counts.entry(id.to_lowercase()).or_default() += 1);
+        for found in &mut self.found {
+            let shared = ids(found).into_iter().find(|id| counts[&id.to_lowercase()] > 1);
+            found.doubts.extend(shared.map(|id| Doubt::owner(format!("Another submission has the id {id} too."))));
+        }
     }
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn is_handed_in(file: &Path) -> bool {
         // It is Classroom 50's only with this column. Instructors give the same name to their reports.
         let has_tags =
             |text: String| intake::plain_spaces(&text).to_lowercase().replace(' ', "_").contains("submission_tag");
-        return intake::read(file, SCORES).ok().is_none_or(has_tags);
+        return spreadsheet::text::read(file, SCORES).ok().is_none_or(has_tags);
     }
     !ends(&REPORTS) && !begins_as_a_report(file)
 }

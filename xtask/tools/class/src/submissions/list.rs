@@ -4,6 +4,7 @@
 //! archive in it is a submission. But if it looks like the work of one learner, it is graded as one submission. So
 //! learners can see for their own folder what an instructor would see.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
@@ -14,8 +15,9 @@ use super::exports::{self, ClassFolder, Export, Found};
 use super::gather::Gatherer;
 use super::walk::Location;
 use super::wanted::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_exercises_folder, is_skipped};
-use super::{Entry, Limits, Refusal, names, short_list, shown};
+use super::{Entry, Limits, Refusal, dated, names, short_list, shown};
 use crate::disk::{Kind, LINK};
+use crate::doubt::Doubt;
 use crate::submissions::archive;
 use crate::submissions::tree::Tree;
 
@@ -72,6 +74,7 @@ pub fn entries(path: &Path, course: &Course) -> Result<Listing, Failure> {
         let note = format!("{shown_path} is graded as one submission, because {sign} is in it.");
         return Ok(Listing { notes: vec![note], ..one(path)? });
     }
+    refuse_loose_work(path, &class_folder, &wanted)?;
     let listing = class(path, &class_folder, None);
     if listing.entries.is_empty() {
         let seen = listing.notes.iter().map(|note| format!("{note}\n\n")).collect::<String>();
@@ -97,8 +100,10 @@ pub fn one(path: &Path) -> Result<Listing, Failure> {
     let open = |folder: &Path| Tree::disk(folder).map_err(|error| unreadable(path, &error));
     let name = name_of(&real);
     let found = match (real.parent(), real.file_name(), ending(&name, &ARCHIVES)) {
-        _ if real.is_dir() => plain(&name, "", Location::Itself(open(&real)?)),
-        (Some(home), Some(file), Some(end)) => plain(&name, end, Location::Archive(open(home)?, file.to_owned())),
+        _ if real.is_dir() => Found::plain(&name, "", Location::Itself(open(&real)?)),
+        (Some(home), Some(file), Some(end)) => {
+            Found::plain(&name, end, Location::Archive(open(home)?, file.to_owned()))
+        }
         _ => {
             return Err(Failure::new(format!(
                 "{} is neither a folder nor an archive that is read ({}).\n\nName the folder that holds the submissions.",
@@ -140,8 +145,11 @@ fn class_in_zip(path: &Path, real: &Path, wanted: &Wanted) -> Result<Option<List
     }
     let export = exports::recognise(&class_folder)?;
     let is_export = export.is_some();
-    if !is_export && !holds_several(&class_folder, wanted) {
-        return Ok(None);
+    if !is_export {
+        refuse_loose_work(path, &class_folder, wanted)?;
+        if !holds_several(&class_folder, wanted) {
+            return Ok(None);
+        }
     }
     let mut listing = class(path, &class_folder, export);
     if !is_export {
@@ -156,6 +164,31 @@ fn class_in_zip(path: &Path, real: &Path, wanted: &Wanted) -> Result<Option<List
         listing.notes.push(format!("Not read, because their paths lead out of the zip or are in it twice: {paths}."));
     }
     Ok(Some(listing))
+}
+
+/// Refuses a download whose students have no folders, if it is not of a known platform. Nothing says which part of a file's
+/// name is the student's, so it would be taken for one submission, or some students would be left out.
+fn refuse_loose_work(path: &Path, class_folder: &ClassFolder, wanted: &Wanted) -> Result<(), Failure> {
+    let is_source = |name: &&str| ending(name, &[".rs"]).is_some() && class_folder.tree.has(name, Kind::File);
+    let sources: Vec<&str> = class_folder.texts().filter(is_source).collect();
+    if sources.iter().any(|name| wanted.exercise(name).is_some()) {
+        return Ok(());
+    }
+    let mut counts = BTreeMap::<&str, usize>::new();
+    sources.iter().filter_map(|name| wanted.named_in(name)).for_each(|id| *counts.entry(id).or_default() += 1);
+    let has_several_uploads = BTreeSet::from_iter(class_folder.texts().filter_map(dated::stem)).len() > 1;
+    let is_of_a_class = |name: &&&str| {
+        wanted.named_in(name).is_some_and(|id| counts[id] > 1) || has_several_uploads && dated::stem(name).is_some()
+    };
+    match short_list(sources.iter().filter(is_of_a_class).map(|name| shown(name))) {
+        names if names.is_empty() => Ok(()),
+        names => Err(Failure::new(format!(
+            "{} seems to hold the files of several students side by side, and it is not known whose each is: {names}.\n\nMake \
+             one folder for each student, named after them, and move their files into it. The files can keep their names. \
+             Then grade the folder that holds these folders. If this is one student's work, add --one.",
+            path.display()
+        ))),
+    }
 }
 
 fn is_src(name: &str) -> bool {
@@ -208,12 +241,14 @@ fn class(path: &Path, class_folder: &ClassFolder, export: Option<Export>) -> Lis
         found = export.found;
         export.taken
     });
+    let mut unknown = Vec::new();
     for name in class_folder.names.iter().filter(|name| !taken.as_ref().is_some_and(|taken| taken.contains(*name))) {
         match submission(&class_folder.tree, name) {
-            Some(one) => found.push(one),
+            Some(one) => unknown.push(one),
             None => others.push(shown(&name.to_string_lossy())),
         }
     }
+    found.extend(dated::join_uploads(unknown));
     if !others.is_empty() {
         let others = short_list(others);
         notes.push(format!("Not graded, because they are neither folders nor archives of submissions: {others}."));
@@ -232,25 +267,20 @@ fn submission(class: &Tree, name: &OsStr) -> Option<Found> {
         Kind::File => (other, Location::Refused(archive::other(&format!("an archive of another kind ({})", other?)))),
         Kind::Special(_) => return None,
     };
-    Some(plain(&text, end.unwrap_or_default(), location))
+    Some(Found::plain(&text, end.unwrap_or_default(), location))
 }
 
-/// A submission that is named after its folder, or after its archive without the `end`.
-fn plain(name: &str, end: &str, location: Location) -> Found {
-    let full_name = name.to_owned();
-    let name = name[..name.len() - end.len()].to_owned();
-    Found { name, full_name, origin: None, location, notes: Vec::new() }
-}
-
-/// Gives every submission a unique name.
+/// Gives every submission a unique name. Namesakes are in doubt, unless the platform tells all of them apart.
 fn with_unique_names(found: Vec<Found>) -> Vec<Entry> {
     let wishes: Vec<(String, String)> = found.iter().map(|one| (one.name.clone(), one.full_name.clone())).collect();
-    let entry = |((name, note), mut found): ((String, Option<String>), Found)| {
-        // The platform tells two students with the same name apart, so there is nothing to decide.
-        found.notes.extend(note.filter(|_| found.origin.is_none()));
-        Entry { name, origin: found.origin, location: found.location, notes: found.notes }
+    let names = names::unique(&wishes);
+    let unknown = names.iter().zip(&found).filter(|(_, found)| found.origin.is_none());
+    let open: BTreeSet<String> = unknown.filter_map(|((_, clash), _)| clash.clone()).collect();
+    let entry = |((name, clash), mut found): ((String, Option<String>), Found)| {
+        found.doubts.extend(clash.filter(|clash| open.contains(clash)).map(Doubt::owner));
+        Entry { name, origin: found.origin, doubts: found.doubts, location: found.location, notes: found.notes }
     };
-    let mut entries: Vec<Entry> = names::unique(&wishes).into_iter().zip(found).map(entry).collect();
+    let mut entries: Vec<Entry> = names.into_iter().zip(found).map(entry).collect();
     entries.sort_by(|one, other| one.name.cmp(&other.name));
     entries
 }

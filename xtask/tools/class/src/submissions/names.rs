@@ -25,8 +25,7 @@ pub(crate) fn unique(wishes: &[(String, String)]) -> Vec<(String, Option<String>
             let mut free =
                 std::iter::once(full.clone()).chain(numbered).filter(|name| taken.insert(name.to_lowercase()));
             let name = free.next().expect("there are more numbers than names");
-            let note =
-                format!("Several submissions have this name: {}. All are graded; which counts?", fulls.join(", "));
+            let note = format!("Several submissions have this name: {}.", fulls.join(", "));
             names[*index] = (name, Some(note));
         }
     }

@@ -202,6 +202,7 @@ pub fn graded(name: &str, chapters: Vec<ChapterResult>, hidden: Vec<Vec<ChapterR
         hidden,
         notes: Vec::new(),
         ungraded_exercises: Vec::new(),
+        doubts: Vec::new(),
     }
 }
 

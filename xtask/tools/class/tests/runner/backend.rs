@@ -11,7 +11,7 @@ use std::time::Duration;
 use class::assignment::late::LateRule;
 use class::assignment::{Plan, PlannedExercise};
 use class::backend::{Backend, Class, ListedSubmission, PreparedGrader, ReportData};
-use class::cli::{AutograderArgs, GradeArgs, Outputs};
+use class::cli::{AutograderArgs, GradeArgs, Outputs, PrepareArgs};
 use class::digest::Digest;
 use class::model::{ClassReport, Graded, Mark, Trust, WeightedCheck};
 use class::work::{Answer, Code, CompleteSubmission, Grader, GradingError, Note, Source, Submission, Verdict};
@@ -55,8 +55,8 @@ impl Backend for Fakes {
         Ok(PreparedGrader { grader: Box::new(Fake), course, jailed: !args.allow_unsandboxed })
     }
 
-    fn self_test(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
-        println!("tried out, {allow_unsandboxed}");
+    fn self_test(&self, args: &PrepareArgs) -> Result<(), Failure> {
+        println!("tried out, {}", args.allow_unsandboxed);
         Ok(())
     }
 
@@ -153,6 +153,7 @@ fn graded(whole: &CompleteSubmission) -> Graded {
         hidden: Vec::new(),
         notes: whole.notes.iter().map(Note::to_string).collect(),
         ungraded_exercises: Vec::new(),
+        doubts: Vec::new(),
     }
 }
 

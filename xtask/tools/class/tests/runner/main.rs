@@ -9,6 +9,7 @@ mod deadlines;
 #[cfg(unix)]
 mod destinations;
 mod divided;
+mod doubts;
 mod exports;
 mod groups;
 mod latecomers;
@@ -21,6 +22,7 @@ mod replaced;
 mod schedulers;
 #[cfg(unix)]
 mod stopped;
+mod true_or_withheld;
 mod uploads;
 
 use std::process::ExitCode;
@@ -39,6 +41,8 @@ fn main() -> ExitCode {
     let mut trials = divided::trials();
     trials.extend(refused::trials().into_iter().chain(platforms::trials()));
     trials.extend(exports::trials());
+    trials.extend(doubts::trials());
+    trials.extend(true_or_withheld::trials());
     trials.extend(groups::trials());
     trials.extend(latecomers::trials());
     trials.extend(mended::trials());

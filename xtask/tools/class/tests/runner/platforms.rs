@@ -281,7 +281,7 @@ impl Backend for NoCompiler {
         Ok(PreparedGrader { grader: Box::new(Reader(self.0.0.course.clone())), course: String::new(), jailed: true })
     }
 
-    fn self_test(&self, _: bool) -> Result<(), Failure> {
+    fn self_test(&self, _: &class::cli::PrepareArgs) -> Result<(), Failure> {
         Ok(())
     }
 

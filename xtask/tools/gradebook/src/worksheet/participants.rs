@@ -5,11 +5,30 @@ use spreadsheet::headings::{Field, folded};
 
 use super::{Worksheet, is_time};
 use crate::entry::Entry;
-use crate::roster::{self, Rows};
+use crate::roster::Rows;
 
 /// The heading of the status in common languages. Its cells can't tell it from a department or a group.
-const STATUS: [&str; 10] =
-    ["Status", "Statut", "Estado", "Estatus", "Stato", "Estat", "Статус", "Состояние", "状态", "ステータス"];
+const STATUS: [&str; 17] = [
+    "Status",
+    "Statut",
+    "Estado",
+    "Estatus",
+    "Stato",
+    "Estat",
+    "Egoera",
+    "Durum",
+    "Būsena",
+    "Статус",
+    "Состояние",
+    "Κατάσταση",
+    "الحالة",
+    "状态",
+    "狀態",
+    "ステータス",
+    "상태",
+];
+
+const COLONS: [char; 2] = [':', '：'];
 
 /// The cells of one row, as they are written. A cell is `None` if the worksheet has no such column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,24 +47,30 @@ pub struct Participant<'w> {
 impl Worksheet {
     /// The rows of each of these students or groups. A submission gets none if another may own one of its rows.
     pub fn participants(&self, students: &[Entry<'_>]) -> Vec<Vec<Participant<'_>>> {
-        let places =
-            roster::rows_of(students, &self.rows, self.grade, self.encoding).into_iter().map(|rows| match rows {
-                Rows::Found(places) | Rows::Alike(places, _) => places,
-                Rows::Unclear | Rows::Missing => Vec::new(),
-            });
-        let places: Vec<Vec<usize>> = places.collect();
+        let everybody = self.everybody();
+        self.places(students).iter().map(|places| places.iter().map(|index| everybody[*index]).collect()).collect()
+    }
+
+    /// All rows.
+    pub fn everybody(&self) -> Vec<Participant<'_>> {
+        let columns = [self.email_column(), self.status_column(), self.due_column(), self.submitted_column()];
+        Vec::from_iter(self.rows.iter().map(|row| {
+            let [email, status, due, submitted] = columns.map(|column| Some(row[column?].trim()));
+            Participant { email, status, due, submitted }
+        }))
+    }
+
+    /// The indices of the [`participants`](Worksheet::participants).
+    pub(super) fn places(&self, students: &[Entry<'_>]) -> Vec<Vec<usize>> {
+        let places = self.rows_of(students).into_iter().map(|rows| match rows {
+            Rows::Found(places) | Rows::Alike(places, _) => places,
+            Rows::Unclear | Rows::Missing => Vec::new(),
+        });
+        let mut places: Vec<Vec<usize>> = places.collect();
         let mut owners = vec![0; self.rows.len()];
         places.iter().flatten().for_each(|index| owners[*index] += 1);
-        let columns = [self.email_column(), self.status_column(), self.due_column(), self.submitted_column()];
-        let participant = |index: &usize| {
-            let [email, status, due, submitted] = columns.map(|column| Some(self.rows[*index][column?].trim()));
-            Participant { email, status, due, submitted }
-        };
-        let of_one = |places: &Vec<usize>| {
-            let is_shared = places.iter().any(|index| owners[*index] > 1);
-            if is_shared { Vec::new() } else { places.iter().map(participant).collect() }
-        };
-        places.iter().map(of_one).collect()
+        places.iter_mut().filter(|places| places.iter().any(|index| owners[*index] > 1)).for_each(Vec::clear);
+        places
     }
 
     fn cells(&self, column: usize) -> impl Iterator<Item = &str> {
@@ -63,14 +88,14 @@ impl Worksheet {
     }
 
     /// A field of the users' profiles may have the same heading, and comes earlier.
-    fn status_column(&self) -> Option<usize> {
+    pub(super) fn status_column(&self) -> Option<usize> {
         (1..self.grade).rfind(|column| STATUS.map(folded).contains(&folded(&self.header[*column])))
     }
 
     /// It is the second of three columns of dates that follow the status.
     fn due_column(&self) -> Option<usize> {
         let status = self.status_column().filter(|status| status + 3 < self.grade)?;
-        let has_dates = |column: usize| self.cells(column).all(|cell| cell.is_empty() || has_clock(cell));
+        let has_dates = |column: usize| self.cells(column).all(|cell| cell.is_empty() || has_date(cell));
         (status + 1..=status + 3).all(has_dates).then_some(status + 2)
     }
 
@@ -78,8 +103,10 @@ impl Worksheet {
     /// columns that are not recognised.
     fn submitted_column(&self) -> Option<usize> {
         let known = [self.status_column(), self.due_column()];
-        let has_dates = (1..self.grade).any(|column| Some(column) != known[0] && self.cells(column).any(has_clock));
-        if has_dates && known[1].is_none() {
+        let is_group = |column: usize| self.is_english() && self.header[column] == "Group";
+        let has_dates =
+            |column: usize| Some(column) != known[0] && !is_group(column) && self.cells(column).any(has_date);
+        if (1..self.grade).any(has_dates) && known[1].is_none() {
             return None;
         }
         let mut after = self.grade + 3..self.header.len();
@@ -91,8 +118,12 @@ impl Worksheet {
     }
 }
 
-/// Whether there is a time of day in it, such as `9:30`.
-fn has_clock(cell: &str) -> bool {
-    cell.match_indices(':')
-        .any(|(at, _)| cell[..at].ends_with(char::is_numeric) && cell[at + 1..].starts_with(char::is_numeric))
+/// Whether there is a time of day in it, such as `9:30`, and a day and a year. A group may be called `Lab Tue 14:00`.
+fn has_date(cell: &str) -> bool {
+    let is_clock = |(at, colon): (usize, &str)| {
+        cell[..at].ends_with(char::is_numeric) && cell[at + colon.len()..].starts_with(char::is_numeric)
+    };
+    let without_clocks =
+        cell.split(|c: char| !c.is_numeric() && !COLONS.contains(&c)).filter(|it| !it.contains(COLONS));
+    cell.match_indices(COLONS).any(is_clock) && without_clocks.filter(|number| !number.is_empty()).count() >= 2
 }

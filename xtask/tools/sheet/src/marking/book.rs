@@ -4,12 +4,15 @@ use std::path::Path;
 use std::time::SystemTime;
 
 use gradebook::table::for_spreadsheets;
-use gradebook::{Entry, Platform, Worksheet, import_instructions, left_out, participant_id};
+use gradebook::{
+    Entry, Exported, HandGrade, Platform, Worksheet, import_instructions, left_out, participant_id, plain,
+};
 use spreadsheet::headings::NamedColumns;
 use xtask::Failure;
 
 use super::columns::read_table;
 use super::rows::Marking;
+use crate::cli::MarkArgs;
 use crate::students::Student;
 use crate::students::lookup::Found;
 
@@ -30,10 +33,10 @@ struct Scored<'a> {
     entry: Entry<'a>,
 }
 
-pub fn write(title: &str, marking: &Marking, worksheet: Option<&Path>) -> Result<Book, Failure> {
+pub fn write(title: &str, marking: &Marking, args: &MarkArgs) -> Result<Book, Failure> {
     let scored: Vec<Scored<'_>> = (0..marking.papers.len()).filter_map(|at| scored(marking, at)).collect();
-    if let Some(path) = worksheet {
-        return for_moodle(path, marking, &scored);
+    if let Some(path) = &args.worksheet {
+        return for_moodle(path, marking, &scored, args);
     }
     if scored.iter().any(|it| it.student.canvas_id.is_some()) {
         let (entries, mut notes) = known(&scored, "the list has no id of Canvas for them", |it| {
@@ -77,7 +80,7 @@ fn known<'a>(
 }
 
 /// Moodle's ids belong to one assignment, so each student is looked up in the worksheet.
-fn for_moodle(path: &Path, marking: &Marking, scored: &[Scored<'_>]) -> Result<Book, Failure> {
+fn for_moodle(path: &Path, marking: &Marking, scored: &[Scored<'_>], args: &MarkArgs) -> Result<Book, Failure> {
     let worksheet = Worksheet::load(path)?;
     let refuse = |why| Failure::new(format!("{} {why}.\n\nDownload the worksheet again.", path.display()));
     let table = read_table(path, &NamedColumns::default()).map_err(refuse)?;
@@ -91,6 +94,19 @@ fn for_moodle(path: &Path, marking: &Marking, scored: &[Scored<'_>]) -> Result<B
             _ => None,
         }
     });
+    let record = args.folder.join(Exported::FILE);
+    let exported = Exported::load(&record);
+    let by_hand = worksheet.hand_grades(&entries, &exported).into_iter().map(|it| it.filter(|_| !args.replace_grades));
+    let without_hand_grade =
+        |(entry, grade): (_, Option<HandGrade>)| {
+            let Entry { name, .. } = entry;
+            notes.extend(grade.map(|grade| {
+                format!("{}: {grade} The old one stays; --replace-grades replaces it.", plain::line(name))
+            }));
+            grade.is_none().then_some(entry)
+        };
+    let entries = Vec::from_iter(entries.into_iter().zip(by_hand).filter_map(without_hand_grade));
+    notes.extend(exported.with(&worksheet, &entries).save(&record).err());
     let text = for_spreadsheets(worksheet.filled(&entries, SystemTime::now(), &mut notes));
     notes.push(import_instructions(Platform::Moodle, true).to_owned());
     Ok(Book { text, notes, has_every_total: entries.len() == scored.len() })

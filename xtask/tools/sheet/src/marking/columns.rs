@@ -135,7 +135,7 @@ impl Responses {
 
 /// A table with a row for each student. An error is the rest of a sentence that begins with the name of the file.
 pub fn read_table(path: &Path, named: &NamedColumns) -> Result<Table, String> {
-    let text = intake::read(path, LIMIT).map_err(|refused| refused.to_string())?;
+    let text = spreadsheet::text::read(path, LIMIT).map_err(|refused| refused.to_string())?;
     let mut table = Table::find(&text, named)?
         .ok_or("has no known heading for a name or an id. Name it with --columns name=HEADING or id=HEADING")?;
     let begins: Vec<String> = table.headings.cells.iter().take(2).map(folded).collect();

@@ -145,9 +145,16 @@ impl Marking {
         let mut claims = vec![Claims::default(); self.papers.len()];
         for (row, written) in named {
             let remark = |text: String| Remark::on(row, written.to_string(), text);
-            let found = lookup.find(written);
+            let mut found = lookup.find(written);
             if let Found::OnlyByName(at) = found {
-                self.notes.push(remark(format!("The id is unknown. By the name, it is {}.", self.papers[at].owner())));
+                // A namesake who is not on the list may have taken a spare sheet. Without a list of their own, all have one code.
+                let is_own = |code: &str| self.papers.iter().filter(|paper| sheet.is_code_of(paper, code)).count() == 1;
+                if lookup.is_slip(written, at) || responses.code(row).is_some_and(is_own) {
+                    self.notes
+                        .push(remark(format!("The id is unknown. By the name, it is {}.", self.papers[at].owner())));
+                } else {
+                    found = Found::Unclear(vec![at]);
+                }
             }
             match found {
                 Found::One(at) | Found::OnlyByName(at) => match responses.code(row) {

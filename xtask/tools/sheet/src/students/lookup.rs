@@ -49,6 +49,11 @@ pub(super) fn unformatted(id: &str) -> String {
     if is_number { groups.concat() } else { id.to_owned() }
 }
 
+/// Whether a spreadsheet has rounded a long id, as in `2.02401E+11`.
+pub(super) fn is_rounded(id: &str) -> bool {
+    id.to_lowercase().contains("e+") && id.replace(',', ".").parse::<f64>().is_ok()
+}
+
 impl Lookup {
     pub fn new(students: &[Student]) -> Lookup {
         Lookup(students.iter().map(Keys::of).collect())
@@ -72,6 +77,12 @@ impl Lookup {
             },
             _ => Found::Unclear((0..self.0.len()).filter(|at| by_id.contains(at) || by_name.contains(at)).collect()),
         }
+    }
+
+    /// Whether an id that was written differs from one of this student's by a single wrong, missing or swapped character.
+    pub fn is_slip(&self, written: &Student, at: usize) -> bool {
+        let is_close = |id: &String| self.0[at].ids.iter().any(|own| strsim::damerau_levenshtein(id, own) == 1);
+        Keys::of(written).ids.iter().any(is_close)
     }
 
     /// A platform's own number for one student may equal the printed id of another. Then the printed id counts.

@@ -34,7 +34,7 @@ const SAVED: &str = "2026-11-20T21:11:00Z";
 const NOW: &str = "2026-11-21T21:11:00Z";
 
 fn filled(sheet: impl Into<Vec<u8>>, students: &[(&str, &str, f64)]) -> (Vec<String>, String) {
-    let mut worksheet = Worksheet::parse(sheet.into()).unwrap();
+    let mut worksheet = Worksheet::parse(&spreadsheet::text::decode(&sheet.into()).unwrap()).unwrap();
     let saved = Duration::from_secs(1_795_209_060);
     worksheet.saved = Some(SystemTime::UNIX_EPOCH + saved);
     let now = SystemTime::UNIX_EPOCH + saved + Duration::from_secs(24 * 3600);
@@ -113,7 +113,7 @@ fn anonymous_participants_are_found_by_their_ids() {
 fn what_is_no_worksheet_is_refused_with_the_reason() {
     for (bytes, why) in [
         (&b""[..], "is empty"),
-        (b"\x89PNG\0\xff", "is not text"),
+        (b"\x89PNG\0\xff", "is not UTF-8"),
         (b"Id,Grade,Max,Change\nP 1,07. Mai,9,Yes\nP 2,,9,Yes\n", "has `07. Mai | 9 | Yes` in line 2, where"),
         (b"PK\x03\x04", "is a workbook"),
         (&b"a,".repeat(201), "has more than 200 columns"),
@@ -121,7 +121,8 @@ fn what_is_no_worksheet_is_refused_with_the_reason() {
         (b"Identifier,Name,Grade\nParticipant 1,Ann\n", "has 2 cells in line 2"),
         (b"Identifier,Name,Grade,Scale,Change\nParticipant 1,Ann,,Good,Yes\n", "has no columns for the grade"),
     ] {
-        let message = Worksheet::parse(bytes.to_vec()).unwrap_err();
+        let text = spreadsheet::text::decode(bytes).map_err(|refused| refused.to_string());
+        let message = text.and_then(|text| Worksheet::parse(&text)).unwrap_err();
         assert!(message.starts_with(why), "{message}");
     }
 }

@@ -3,7 +3,8 @@
 //! - GitHub Classroom: in a folder `PREFIX-submissions`, as `gh classroom clone student-repos` makes it. See
 //!   <https://github.com/github/gh-classroom>.
 //! - Classroom 50, `gh teacher download`: in a folder `PREFIX_submissions_TIME` or of any name, beside a `scores.csv` with a
-//!   row for every time that somebody handed in. See <https://github.com/foundation50/classroom50>.
+//!   row for every time that somebody handed in. A team's repository is `PREFIX-group-N`, and each member has its rows.
+//!   See <https://github.com/foundation50/classroom50>.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -12,13 +13,15 @@ use xtask::Failure;
 
 use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
+use crate::doubt::Doubt;
 use crate::model::Platform;
 use crate::submissions::walk::Location;
 use crate::submissions::{short_list, shown};
 use crate::times;
 
-use scores::Scores;
+use scores::{Scores, StudentRows};
 
+mod head;
 mod scores;
 
 pub(super) fn classroom(class_folder: &ClassFolder) -> Option<Export> {
@@ -34,10 +37,10 @@ pub(super) fn classroom50(class_folder: &ClassFolder) -> Result<Option<Export>, 
     let Some(prefix) = by_name.or_else(|| prefix(class_folder, scores.as_ref()?)) else { return Ok(None) };
     let mut export =
         clones(class_folder, Platform::Classroom50, &prefix, scores.as_ref().unwrap_or(&Scores::default()));
-    if let Some(scores) = scores {
+    if scores.is_some() {
         export.taken.insert(scores::FILE.into());
-        export.notes.extend(scores.note);
     }
+    export.doubt_shared_ids();
     Ok((!export.found.is_empty()).then_some(export))
 }
 
@@ -45,29 +48,53 @@ fn clones(class_folder: &ClassFolder, platform: Platform, prefix: &str, scores: 
     let mut export = Export::new(platform);
     let owned = class_folder.folders().filter_map(|folder| Some((folder, folder.strip_prefix(prefix)?)));
     let owned: Vec<(&str, &str)> = owned.filter(|(_, user)| !user.is_empty()).collect();
-    let twins = duplicate_repository_notes(&owned, scores);
+    let twins = duplicate_repositories(&owned, scores);
     for (folder, user) in owned {
-        let known = scores.of(user).cloned().unwrap_or_default();
-        let students = vec![student(user, user, &known.email)];
+        let members = scores.members(folder);
+        let known = scores.of_repository(folder).or(scores.of(user)).cloned().unwrap_or_default();
+        let student = |user: &str| student(user, user, scores.of(user).map_or("", |rows| &rows.email));
+        let students = if members.len() > 1 || scores.of(user).is_none() && !members.is_empty() {
+            members.into_iter().map(student).collect()
+        } else {
+            vec![student(user)]
+        };
         let location = Location::folder(&class_folder.tree, OsStr::new(folder));
         let found = export.add(students, location, known.late, known.committed.map(times::written));
+        (found.name, found.full_name) = (user.to_owned(), folder.to_owned());
         if let Some(origin) = &mut found.origin {
             origin.tagged = known.tagged.map(times::written);
         }
-        found.notes.extend(known.timeless_tag.map(|tag| {
-            format!("The tag `{tag}` has no time in it. Only the date of a commit says when this was handed in.")
-        }));
-        found.notes.extend(twins.get(folder).cloned());
+        let head = head::commit(&class_folder.tree, folder);
+        found.doubts.extend(known.doubts().into_iter().chain(head.and_then(|head| other_commit(&head, &known))));
+        found.doubts.extend(twins.get(folder).map(Doubt::owner));
     }
     export
 }
 
-/// By folder, a note for the repositories that may be one student's. If the name of a repository is taken, GitHub
+/// The doubt, if the clone is not at the commit that was handed in last. A second download keeps old clones, but writes
+/// `scores.csv` anew.
+fn other_commit(head: &str, rows: &StudentRows) -> Option<Doubt> {
+    let is_head = |commit: &&String| head.starts_with(commit.as_str());
+    let last = rows.commits.values().next_back().filter(|last| !is_head(last))?;
+    Some(if rows.commits.values().any(|commit| is_head(&commit)) {
+        Doubt::owner(format!("The clone is older than {last}, which was handed in last. Download into a new folder."))
+    } else {
+        Doubt::time(
+            None,
+            None,
+            format!("The clone is not at {last}, which was handed in last, so its files have no time."),
+        )
+    })
+}
+
+/// By folder, the repositories that may be one student's. If the name of a repository is taken, GitHub
 /// Classroom appends `-1`. But `ann-1` is a valid user name too, so only a roster can tell.
-fn duplicate_repository_notes<'s>(owned: &[(&'s str, &str)], scores: &Scores) -> BTreeMap<&'s str, String> {
+fn duplicate_repositories<'s>(owned: &[(&'s str, &str)], scores: &Scores) -> BTreeMap<&'s str, String> {
     let mut families: BTreeMap<String, Vec<&str>> =
         owned.iter().map(|(folder, user)| (user.to_lowercase(), vec![*folder])).collect();
-    for (folder, user) in owned.iter().filter(|(_, user)| scores.of(user).is_none()) {
+    for (folder, user) in
+        owned.iter().filter(|(folder, user)| scores.of(user).or(scores.of_repository(folder)).is_none())
+    {
         let first = user.rsplit_once('-').filter(|(_, number)| is_number(number));
         if let Some(family) = first.and_then(|(first, _)| families.get_mut(&first.to_lowercase())) {
             family.push(folder);
@@ -76,7 +103,7 @@ fn duplicate_repository_notes<'s>(owned: &[(&'s str, &str)], scores: &Scores) ->
     let mut notes = BTreeMap::new();
     for family in families.into_values().filter(|family| family.len() > 1) {
         let all = short_list(family.iter().map(|folder| shown(folder)));
-        let note = format!("These repositories may be one student's: {all}. Each is graded; which counts?");
+        let note = format!("These repositories may be one student's: {all}.");
         notes.extend(family.into_iter().map(|folder| (folder, note.clone())));
     }
     notes
@@ -87,7 +114,9 @@ fn prefix(class_folder: &ClassFolder, scores: &Scores) -> Option<String> {
     let mut votes: BTreeMap<&str, usize> = BTreeMap::new();
     for folder in class_folder.folders() {
         let splits = folder.match_indices('-').map(|(at, _)| folder.split_at(at + 1));
-        for (prefix, _) in splits.filter(|(_, user)| scores.of(user).is_some()) {
+        let is_team =
+            |name: &str| name.strip_prefix("group-").is_some_and(is_number) && scores.of_repository(folder).is_some();
+        for (prefix, _) in splits.filter(|(_, user)| scores.of(user).is_some() || is_team(user)) {
             *votes.entry(prefix).or_default() += 1;
         }
     }

@@ -8,11 +8,12 @@ use chrono::{DateTime, SecondsFormat};
 use intake::{Limit, excerpt};
 use xtask::Failure;
 
-use super::{ClassFolder, Export, is_number, student};
+use super::{ClassFolder, Export, Found, is_number, student};
 use crate::disk::Kind;
+use crate::doubt::Doubt;
 use crate::model::{Platform, Student};
 use crate::submissions::walk::Location;
-use crate::submissions::{Refusal, short_list, shown};
+use crate::submissions::{Refusal, shown};
 
 use yaml::Node;
 
@@ -60,13 +61,15 @@ pub(super) fn recognise(class_folder: &ClassFolder) -> Result<Option<Export>, Fa
         export.add(students, location, None, time.clone().ok()).notes.extend(time.err());
     }
     // A file that was cut off may still be valid YAML.
-    unclaimed.retain(|name| name.strip_prefix("submission_").is_some_and(is_number));
-    if !unclaimed.is_empty() {
-        export.notes.push(format!(
-            "{METADATA} names no student for {}. They are graded under these names, without a time of handing in. If \
-             the file is incomplete, export the submissions again.",
-            short_list(unclaimed.into_iter().map(shown))
-        ));
+    unclaimed.retain(|name| {
+        name.strip_prefix("submission_").is_some_and(is_number) && class_folder.tree.has(name, Kind::Folder)
+    });
+    for name in unclaimed {
+        let why =
+            format!("{METADATA} names no student for it. If that file is incomplete, export the submissions again.");
+        let found = Found::plain(name, "", Location::folder(&class_folder.tree, OsStr::new(name)));
+        export.found.push(Found { doubts: vec![Doubt::owner(why)], ..found });
+        export.taken.insert(name.into());
     }
     Ok(Some(export))
 }

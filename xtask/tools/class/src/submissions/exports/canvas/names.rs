@@ -2,7 +2,7 @@
 //!
 //! A name may have two readings. `team_1_123_456_raft.rs` is the file `raft.rs` of `team_1`, whose id is 123, or the
 //! file `456_raft.rs` of `team`, whose id is 1. There is no third: Canvas takes the `_` from around a number in the
-//! middle of a student's name. The other names of the export decide, or else a note says what was assumed.
+//! middle of a student's name. The other names of the export decide, or else the name is unclear.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -46,8 +46,16 @@ enum Reading {
     Long,
 }
 
-/// The uploads among these names, and notes on what had to be assumed.
-pub(super) fn read<'n>(names: &[&'n str]) -> (Vec<Upload<'n>>, Vec<String>) {
+/// What the names of an export say.
+pub(super) struct Names<'n> {
+    pub uploads: Vec<Upload<'n>>,
+    /// The names of which `uploads` has only the likelier reading.
+    pub unclear: BTreeSet<&'n str>,
+    /// For the instructor.
+    pub notes: Vec<String>,
+}
+
+pub(super) fn read<'n>(names: &[&'n str]) -> Names<'n> {
     // Either all of an export is anonymous or nothing is, and somebody may be called Anon.
     let has_name = |whole: &&&str| anonymous(whole).is_none() && named(whole, 0, false).is_some();
     let is_anonymous = names.iter().filter(has_name).count() < names.iter().filter_map(|it| anonymous(it)).count();
@@ -63,10 +71,10 @@ pub(super) fn read<'n>(names: &[&'n str]) -> (Vec<Upload<'n>>, Vec<String>) {
             (anonymous, short, long) => sure.extend(short.or(long).or(anonymous)),
         }
     }
-    let (decided, note) = decide(&sure, &doubts);
+    let (decided, unclear) = decide(&sure, &doubts);
     sure.extend(decided);
-    let notes = note.into_iter().chain(old_mark.then(|| about_old_marks(&sure)).flatten()).collect();
-    (sure, notes)
+    let notes = Vec::from_iter(old_mark.then(|| about_old_marks(&sure)).flatten());
+    Names { uploads: sure, unclear, notes }
 }
 
 /// Reads `[LATE_]anon_ID_…`.
@@ -161,11 +169,11 @@ impl<'n> NamingHints<'n> {
     }
 }
 
-/// One reading of each name that has two, and a note if any is assumed.
+/// One reading of each name that has two, and the names whose reading the export does not show.
 fn decide<'n>(
     sure: &[Upload<'n>],
     doubts: &BTreeMap<Owner<'n>, Vec<AmbiguousName<'n>>>,
-) -> (Vec<Upload<'n>>, Option<String>) {
+) -> (Vec<Upload<'n>>, BTreeSet<&'n str>) {
     let known = NamingHints::of(sure);
     let mut names = BTreeMap::<&str, usize>::new();
     let mut ids = BTreeMap::<Option<&str>, usize>::new();
@@ -174,7 +182,7 @@ fn decide<'n>(
         *ids.entry(owner.id).or_default() += 1;
     }
     let mut uploads = Vec::new();
-    let mut assumed = Vec::new();
+    let mut unclear = BTreeSet::new();
     for (owner, doubts) in doubts {
         let shown_by_export = known.reading(doubts);
         // Numbered teams are more likely than namesakes, and than an upload that is called `text.html`.
@@ -183,17 +191,10 @@ fn decide<'n>(
         let chosen = |doubt: &AmbiguousName<'n>| if reading == Reading::Long { doubt.long } else { doubt.short };
         uploads.extend(doubts.iter().map(chosen));
         if shown_by_export.is_none() {
-            let Upload { whole, owner, .. } = chosen(&doubts[0]);
-            assumed.push(shown(&format!("{} with id {} ({whole})", owner.name, owner.id.unwrap_or_default())));
+            unclear.extend(doubts.iter().map(|doubt| doubt.short.whole));
         }
     }
-    let note = format!(
-        "Some file names don't show where the student's name ends and the id begins. They are read as {}. Check these \
-         ids before you import. If one is wrong, rename the file: write `team1` for `team_1`, or put a letter before \
-         the student's own file name.",
-        short_list(assumed.iter().cloned())
-    );
-    (uploads, (!assumed.is_empty()).then_some(note))
+    (uploads, unclear)
 }
 
 fn about_old_marks(uploads: &[Upload<'_>]) -> Option<String> {

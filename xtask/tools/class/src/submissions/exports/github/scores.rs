@@ -4,16 +4,18 @@
 //! follows from it. The other is in `submission_tag`. The runner makes that tag after a push (`autograde-runner.yaml`),
 //! unless the student has pushed one; a teacher's regrade can make one too (`regrade_repos.py`).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use chrono::TimeDelta;
 use intake::Limit;
 use spreadsheet::Row;
 use xtask::Failure;
 
 use crate::disk::Kind;
+use crate::doubt::Doubt;
 use crate::submissions::exports::ClassFolder;
 use crate::submissions::shown;
-use crate::times::{self, Order, Time};
+use crate::times::{self, Order, Read, Time};
 
 pub(super) const FILE: &str = "scores.csv";
 
@@ -22,13 +24,19 @@ const LIMIT: Limit = Limit { what: "Classroom 50's list of scores", size_mib: 64
 /// The column by which the file is told from other files of that name.
 const TAG: &str = "submission_tag";
 
+/// No clock is further from UTC.
+const MAX_OFFSET: TimeDelta = TimeDelta::hours(14);
+
+/// A tag that follows its commit this soon shows that both times are in UTC.
+const PROMPT_TAG: TimeDelta = TimeDelta::minutes(30);
+
 /// What the file says.
 #[derive(Debug, Default)]
 pub(super) struct Scores {
     /// By user name, in small letters.
     students: BTreeMap<String, StudentRows>,
-    /// What had to be assumed, for the instructor.
-    pub note: Option<String>,
+    /// By the name of a repository, in small letters: its rows, and the users who have them.
+    repositories: BTreeMap<String, (StudentRows, BTreeSet<String>)>,
 }
 
 /// What the rows of a student say together.
@@ -41,8 +49,12 @@ pub(super) struct StudentRows {
     pub late: Option<bool>,
     /// The latest time of a tag. It need not be that commit's: the last push may have the oldest date.
     pub tagged: Option<Time>,
-    /// A tag without a time, safe to show.
-    pub timeless_tag: Option<String>,
+    /// The abbreviated commit of each tag, by the tag's time.
+    pub commits: BTreeMap<Time, String>,
+    /// Whether `committed` was read as UTC, because it has no zone.
+    lacks_zone: bool,
+    /// Why the times of the rows can't be relied on.
+    unreliable: Option<String>,
 }
 
 /// The cells of a row that matter.
@@ -53,6 +65,10 @@ struct Cells<'r> {
     datetime: &'r str,
     tag: &'r str,
     late: &'r str,
+    /// A link into the repository.
+    review_url: &'r str,
+    /// Not empty if the result was not published by Classroom 50's workflow.
+    provenance_warning: &'r str,
 }
 
 impl Scores {
@@ -64,7 +80,7 @@ impl Scores {
         let text = class_folder.text(FILE, LIMIT).map_err(|why| {
             Failure::new(format!(
                 "{FILE} {why}\n\nIn an export of Classroom 50 it says when each student handed in: run `gh teacher \
-                 download` again. If it is another file, move it out of the folder."
+                 download` again, into a new folder. If it is another file, move it out of the folder."
             ))
         })?;
         // Some programs pad a cell or a file with zeros.
@@ -75,9 +91,24 @@ impl Scores {
         Scores::parse(&text).map(Some).map_err(|why| {
             Failure::new(format!(
                 "{FILE} is not as Classroom 50 wrote it: {why}.\n\nIt says when each student handed in. Correct it, or run \
-                 `gh teacher download` again."
+                 `gh teacher download` again, into a new folder."
             ))
         })
+    }
+
+    /// The rows that link to this repository.
+    pub(super) fn of_repository(&self, name: &str) -> Option<&StudentRows> {
+        self.repositories.get(&name.to_lowercase()).map(|(rows, _)| rows)
+    }
+
+    /// The users who have those rows.
+    pub(super) fn members(&self, repository: &str) -> Vec<&str> {
+        self.repositories
+            .get(&repository.to_lowercase())
+            .into_iter()
+            .flat_map(|(_, users)| users)
+            .map(String::as_str)
+            .collect()
     }
 
     /// What is known of a user. None if the roster does not have them.
@@ -96,31 +127,52 @@ impl Scores {
             let at = |what: &str| format!("in line {}, `{}` {what}", row.line, shown(&intake::excerpt(row.datetime)));
             let read = (!row.datetime.is_empty()).then(|| times::of_cell(row.datetime, order)).transpose();
             let read = read.map_err(|unclear| at(&format!("{unclear}. Write it like 2026-11-22T10:11:12Z")))?;
-            if scores.note.is_none() && read.is_some_and(|read| !read.has_zone) {
-                scores.note = Some(format!(
-                    "{FILE}: {}. Such times are read as UTC, which Classroom 50 writes. If a spreadsheet has changed \
-                     them to local time, run `gh teacher download` again.",
-                    at("has no time zone")
-                ));
+            scores.students.entry(row.username.to_lowercase()).or_default().add(row, read);
+            // https://HOST/ORGANISATION/REPOSITORY/…
+            if let Some(repository) = row.review_url.split('/').nth(4) {
+                let (rows, users) = scores.repositories.entry(repository.to_lowercase()).or_default();
+                rows.add(row, read);
+                users.insert(row.username.to_owned());
             }
-            scores.students.entry(row.username.to_lowercase()).or_default().add(row, read.map(|read| read.time));
         }
         Ok(scores)
     }
 }
 
 impl StudentRows {
-    fn add(&mut self, row: &Cells<'_>, committed: Option<Time>) {
+    /// What these rows leave open about the time of handing in.
+    pub(super) fn doubts(&self) -> Vec<Doubt> {
+        let is_prompt =
+            |time: &Time| self.tagged.is_some_and(|tag| (TimeDelta::zero()..PROMPT_TAG).contains(&(tag - *time)));
+        let zoneless = self.committed.filter(|time| self.lacks_zone && !is_prompt(time)).map(|time| {
+            let why =
+                format!("Its time in {FILE} has no zone. A spreadsheet may have changed it from UTC to local time.");
+            Doubt::time(Some(time - MAX_OFFSET), self.tagged.or(Some(time + MAX_OFFSET)), why)
+        });
+        zoneless.into_iter().chain(self.unreliable.iter().map(|why| Doubt::time(self.committed, None, why))).collect()
+    }
+
+    fn add(&mut self, row: &Cells<'_>, read: Option<Read>) {
+        let committed = read.map(|read| read.time);
         let late = parse_bool(row.late);
         // A spreadsheet may have dropped the seconds that told two rows apart.
         if (committed, late) >= (self.committed, self.late) {
             (self.committed, self.late) = (committed, late);
+            self.lacks_zone = read.is_some_and(|read| !read.has_zone);
             row.email.clone_into(&mut self.email);
         }
         let tagged = times::of_tag(row.tag);
         self.tagged = self.tagged.max(tagged);
-        if tagged.is_none() && !row.tag.is_empty() && self.timeless_tag.is_none() {
-            self.timeless_tag = Some(shown(&intake::excerpt(row.tag)));
+        let is_commit = |end: &&str| end.len() >= 7 && end.bytes().all(|byte| byte.is_ascii_hexdigit());
+        self.commits.extend(tagged.zip(row.tag.rsplit('-').next().filter(is_commit).map(str::to_owned)));
+        let quoted = |cell| shown(&intake::excerpt(cell));
+        if !row.provenance_warning.is_empty() {
+            self.unreliable =
+                Some(format!("Classroom 50 doubts a result of it: `{}`.", quoted(row.provenance_warning)));
+        } else if tagged.is_none() && !row.tag.is_empty() {
+            let tag = quoted(row.tag);
+            self.unreliable =
+                Some(format!("The tag `{tag}` has no time in it, and a student sets the date of a commit."));
         }
     }
 }
@@ -135,14 +187,15 @@ fn cells(rows: &[Row]) -> Result<Vec<Cells<'_>>, String> {
     else {
         return Err("its first line has no columns `username` and `datetime`".to_owned());
     };
-    let columns = ["username", "email", "datetime", TAG, "late"].map(|name| column(headings, name));
+    let columns = ["username", "email", "datetime", TAG, "late", "review_url", "provenance_warning"]
+        .map(|name| column(headings, name));
     let width = headings.cells.len();
     let mut all = Vec::new();
     for row in rows {
         if row.cells.iter().skip(width).any(|cell| !cell.is_empty()) {
             return Err(format!("line {} has {} cells, and there are {width} headings", row.line, row.cells.len()));
         }
-        let [username, email, datetime, tag, late] =
+        let [username, email, datetime, tag, late, review_url, provenance_warning] =
             columns.map(|at| at.and_then(|at| row.cells.get(at)).unwrap_or(""));
         // Such a row would be nobody's, and an older row of its student would count.
         if !datetime.is_empty() && !is_user_name(username) {
@@ -152,7 +205,7 @@ fn cells(rows: &[Row]) -> Result<Vec<Cells<'_>>, String> {
                 shown(&intake::excerpt(username))
             ));
         }
-        all.push(Cells { line: row.line, username, email, datetime, tag, late });
+        all.push(Cells { line: row.line, username, email, datetime, tag, late, review_url, provenance_warning });
     }
     Ok(all)
 }

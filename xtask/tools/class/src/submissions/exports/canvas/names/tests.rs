@@ -10,8 +10,11 @@ fn line(upload: &Upload<'_>) -> String {
 
 /// How the first name is read among the others, and whether that is told as an assumption.
 fn first(names: &[&str]) -> (String, bool) {
-    let (uploads, notes) = read(names);
-    (uploads.iter().find(|upload| upload.whole == names[0]).map(line).unwrap_or_default(), !notes.is_empty())
+    let Names { uploads, unclear, notes } = read(names);
+    (
+        uploads.iter().find(|upload| upload.whole == names[0]).map(line).unwrap_or_default(),
+        !notes.is_empty() || !unclear.is_empty(),
+    )
 }
 
 #[test]
@@ -48,7 +51,7 @@ fn the_other_names_decide_between_two_readings() {
 fn a_reading_that_nothing_shows_is_told() {
     assert_eq!(first(&["team_1_123_456_a.rs", "team_2_124_457_a.rs"]), ("team_1 123 false 456 a.rs".to_owned(), true));
     assert_eq!(first(&["ann_1_123_456_a.rs", "ben_2_124_457_a.rs"]), ("ann 1 false 123 456_a.rs".to_owned(), true));
-    assert!(read(&["ann_1_123_456_a.rs"]).1[0].contains("read as ann with id 1 (ann_1_123_456_a.rs). Check"));
+    assert!(read(&["ann_1_123_456_a.rs"]).unclear.contains("ann_1_123_456_a.rs"));
 }
 
 #[test]
@@ -99,14 +102,13 @@ fn a_name_that_canvas_builds_is_read_back_or_is_named_in_a_note() {
     let mut with_note = 0;
     for seed in 0..EXPORTS {
         let built = export(&mut Pcg64::seed_from_u64(seed));
-        let (uploads, notes) = read(&built.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>());
+        let Names { uploads, unclear, .. } = read(&built.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>());
         for (name, meant) in &built {
             let upload = uploads.iter().find(|upload| upload.whole == name).expect("each name is read");
-            let message = format!("{} with id {} (", upload.owner.name, upload.owner.id.unwrap_or_default());
-            let is_told = notes.iter().any(|note| note.contains(&message) || note.contains(" more."));
+            let is_told = unclear.contains(name.as_str());
             assert!(line(upload) == *meant || is_told, "seed {seed}: {name} is {} in {built:?}", line(upload));
         }
-        with_note += notes.len() as u64;
+        with_note += u64::from(!unclear.is_empty());
     }
-    assert!(with_note < EXPORTS / 4, "a note is no way out of deciding: {with_note}");
+    assert!(with_note < EXPORTS / 4, "a doubt is no way out of deciding: {with_note}");
 }

@@ -96,8 +96,10 @@ fn a_play_is_kept_once_and_beside_what_is_there() {
 
     let by_powershell: Vec<u8> =
         format!("\u{feff}{}\r\n", tokens[0]).encode_utf16().flat_map(u16::to_le_bytes).collect();
-    fs::write(context.root.join(&files[0]), by_powershell).unwrap();
-    let text = fs::read_to_string(context.root.join(keep(tokens[1]))).expect("it is UTF-8 again");
-    assert_eq!(report::play::kept_tokens(&text).collect::<Vec<_>>(), tokens);
+    fs::write(context.root.join(&files[0]), &by_powershell).unwrap();
+    let another = Answer { token: tokens[1].to_owned(), ..Answer::default() };
+    let refused = kept_plays::keep(&context, &Source::Exercises, &another).unwrap_err();
+    assert!(refused.to_string().contains("Save it as UTF-8"), "{refused}");
+    assert_eq!(fs::read(context.root.join(&files[0])).unwrap(), by_powershell);
     fs::remove_dir_all(&context.root).expect("it is our own");
 }

@@ -140,11 +140,9 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_read_however_windows_has_saved_it() {
-        let utf16: Vec<u8> = "\u{feff}title = 'Übung'\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        for bytes in [&utf16[..], b"title = '\xdcbung'\r\n", "\u{feff}title = 'Übung'".as_bytes()] {
-            assert_eq!(title(bytes).as_deref(), Ok("Übung"));
-        }
+    fn a_file_is_utf_8_with_or_without_a_mark() {
+        assert_eq!(title("\u{feff}title = 'Übung'".as_bytes()).as_deref(), Ok("Übung"));
+        assert!(title(b"title = '\xdcbung'\r\n").unwrap_err().contains("Save it as UTF-8"));
     }
 
     #[test]

@@ -212,7 +212,7 @@ fn a_source_that_is_not_utf_8_is_told_with_its_line() {
 fn a_source_in_utf_16_or_beyond_the_limit_is_told_as_that() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, b"\xff\xfe/\0/\0\n\0");
-    assert!(checkout.grade().compiler.contains("is not UTF-8 text but UTF-16. Save the file as UTF-8"));
+    assert!(checkout.grade().compiler.contains("Save it as UTF-8. Is it beyond repair? `cargo"));
     checkout.write(FLAKY_RPC, vec![b' '; (8 << 20) + 1]);
     assert!(checkout.grade().compiler.contains("is too large: the source of an exercise has at most 8 MiB"));
 }

@@ -25,6 +25,8 @@ mod plain_cargo;
 mod project;
 mod prove;
 mod released;
+#[cfg(target_os = "linux")]
+mod sandbox;
 mod short_way;
 mod stages;
 #[cfg(unix)]

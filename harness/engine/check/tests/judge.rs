@@ -124,7 +124,7 @@ const APPEND_THEN_READ: &str = "\
 ";
 
 #[test]
-fn a_byte_order_mark_and_utf_16_change_no_verdict() {
+fn a_byte_order_mark_changes_no_verdict() {
     let open_write = WRITE_THEN_READ.replace("INFO  jepsen.util - 0\t:ok\t:write\t1\n", "");
     for (model, text, right) in [
         ("register", open_write.as_str(), "linearizable"),
@@ -133,8 +133,7 @@ fn a_byte_order_mark_and_utf_16_change_no_verdict() {
     ] {
         let marked = format!("\u{feff}{text}");
         assert_eq!(verdict(model, "marked", &marked), right);
-        let wide: Vec<u8> = marked.replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect();
-        assert_eq!(verdict(model, "wide", wide), right);
+        assert_eq!(verdict(model, "windows", marked.replace('\n', "\r\n")), right);
     }
 }
 

@@ -232,12 +232,11 @@ fn a_damaged_or_newer_file_is_put_aside_and_told() {
 }
 
 #[test]
-fn a_file_that_has_been_through_powershell_is_read() {
-    let scratch = Scratch::new("progress-utf-16");
+fn a_file_with_a_byte_order_mark_is_read() {
+    let scratch = Scratch::new("progress-mark");
     let progress = stopped_at_the_second_stage(Progress::default());
     let text = format!("\u{feff}{}", serde_json::to_string(&progress).unwrap());
-    let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    files::write_atomically(&path_in(&scratch.0), &bytes).unwrap();
+    files::write_atomically(&path_in(&scratch.0), text.as_bytes()).unwrap();
     assert_eq!(Progress::load(&scratch.0), (progress, None));
 }
 

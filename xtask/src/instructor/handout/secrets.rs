@@ -16,17 +16,16 @@ fn secret_in(path: &str, file: &File) -> Option<&'static str> {
     // All signs are ASCII. Without the zeros of UTF-16, they look the same in every encoding.
     let text: String =
         file.bytes.iter().filter(|byte| byte.is_ascii() && **byte != 0).map(|byte| char::from(*byte)).collect();
-    let dense = text.replace([' ', '\t', '\r'], "");
+    let dense = text.replace([' ', '\t'], "").replace('\r', "\n");
     let has_line = |start: &str| dense.lines().any(|line| line.starts_with(start));
     let is_json_with =
         |keys: &[&str]| dense.trim_start().starts_with('{') && keys.iter().all(|key| dense.contains(key));
     let is_page_with = |sign: &str| dense.starts_with("<!DOCTYPEhtml>") && text.contains(sign);
     let headings = dense.lines().next().unwrap_or_default().replace([';', '"'], ",");
+    let has_seeds = path.ends_with(".toml")
+        && file.table().is_some_and(|it| it.get("hidden").is_some_and(|it| it.get("seeds").is_some()));
     let signs = [
-        (
-            has_line("[hidden]") && has_line("seeds=") || has_line("hidden.seeds=") || has_line("hidden={"),
-            "hidden seeds",
-        ),
+        (has_seeds || has_line("[hidden]") && has_line("seeds="), "hidden seeds"),
         (["[[override]]", "[[extension]]", "[[late]]", "[[decision]]"].into_iter().any(has_line), "overrides of marks"),
         (
             is_json_with(&[r#""schema":"faultlines/grade"#])

@@ -376,3 +376,25 @@ fn every_handout_has_the_choice_of_what_is_required_that_the_instructor_grades_w
     hand_out(&scratch).unwrap();
     assert_eq!(in_copy(), [true, false]);
 }
+
+#[test]
+fn seeds_marks_and_answers_stop_the_handout_wherever_they_lie() {
+    let utf_16 = "\u{feff}[hidden]\r\nseeds = [71]".encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let files: [(&str, Vec<u8>, &str); 8] = [
+        ("docs/homework.toml", "hidden.seeds = [71]".into(), "hidden seeds"),
+        ("lessons/old.txt", utf_16, "hidden seeds"),
+        ("docs/marks.toml", "[[late]]\nstudent = 'ada'".into(), "overrides"),
+        ("harness/r.json", r#"{"schema": "faultlines/grade-results/v1"}"#.into(), "results"),
+        ("docs/marks.csv", "\u{feff}name,score,max_score,trust".into(), "results"),
+        ("docs/exam/record.json", r#"{"seed": "2:a", "kinds": [], "digest": ""}"#.into(), "the seed of a sheet"),
+        ("docs/exam/k.csv", "Name,ID,Sheet,1a,File\r\n".into(), "an answer key"),
+        ("docs/exam/a.html", r#"<!DOCTYPE html><body class="answers">"#.into(), "an answer key"),
+    ];
+    for (path, bytes, what) in files {
+        let scratch = small("handout-secrets");
+        scratch.write(format!("course/{path}"), bytes);
+        commit(&scratch.0.join("course"));
+        let told = hand_out(&scratch).unwrap_err();
+        assert!(told.contains(&format!("{path} has {what}")) && !scratch.0.join("copy").exists(), "{told}");
+    }
+}

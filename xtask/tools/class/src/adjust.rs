@@ -25,10 +25,10 @@ pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Ove
         override_marks(graded, overrides);
         let Some(rule) = rule else { continue };
         let penalty = penalise(graded, rule, zone.as_ref(), overrides);
-        if penalty.is_forgiven() {
+        let days = Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name));
+        if penalty.is_forgiven() && days.cause(rule).is_none() {
             forgiven.push(graded.name.clone());
         }
-        let days = Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name));
         if let Some(cause) = days.cause(rule).filter(|_| rule.if_unclear != IfUnclear::Withhold) {
             let cause = cause.to_string();
             graded.notes.retain(|note| *note != cause);

@@ -88,9 +88,8 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
     let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
     let decided = overrides(&everybody(&claim, &names, &share))?;
-    let is_single = is_single_submission(args, &names);
     // Whoever grades one submission wants to see how it does, and the message about a withheld score shows that.
-    if !is_single {
+    if share.len() > 1 {
         let marking = doubt::Marking { rule: class.plan.late.as_ref(), overrides: &decided, is_for_the_student: false };
         doubt::check_before_grading(&share, marking)?;
     }
@@ -126,6 +125,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     let mut merged = Merged { missing_shares: Vec::new(), ..merge(vec![(folder.clone(), results)])? };
     let overrides = overrides(&roster)?;
     replaced::report(&folder, &merged, &Marking { backend, overrides: &overrides })?;
+    let is_single = is_single_submission(args, &names);
     if is_single || outputs.of_one().is_some() {
         leave_out_others(&mut merged, &names);
     }

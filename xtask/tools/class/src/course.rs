@@ -44,7 +44,7 @@ impl ThisCourse {
     fn judges(&self, args: &GradeArgs, assignment: Assignment) -> Result<(Judges, bool), Failure> {
         // Compilers' messages go into reports, not to a terminal.
         let context = self.0.plain();
-        let kit = build_toolchain(&context, &chapters_of(&assignment, &context.course))?;
+        let kit = build_toolchain(&context, &chapters_of(&assignment, &context))?;
         let jailed = match Jailer::new(kit.jailer.clone()).probe() {
             Ok(()) => true,
             Err(lack) if args.allow_unsandboxed => {
@@ -103,7 +103,7 @@ impl Backend for ThisCourse {
     fn self_test(&self, args: &PrepareArgs) -> Result<(), Failure> {
         let context = self.0.plain();
         let assignment = args.assignment.as_ref().map(|file| Assignment::load(file, &context.course)).transpose()?;
-        let chapters = assignment.as_ref().map_or(Chapters::All, |assignment| chapters_of(assignment, &context.course));
+        let chapters = assignment.as_ref().map_or(Chapters::All, |assignment| chapters_of(assignment, &context));
         let kit = build_toolchain(&context, &chapters)?;
         let lack = match Jailer::new(kit.jailer.clone()).probe() {
             Err(lack) if !args.allow_unsandboxed => return Err(no_jail_error(&lack)),
@@ -168,8 +168,9 @@ fn workers(args: &GradeArgs) -> usize {
     args.jobs.or_else(|| thread::available_parallelism().ok()).map_or(1, NonZeroUsize::get)
 }
 
-fn chapters_of(assignment: &Assignment, course: &Course) -> Chapters {
-    Chapters::for_exercises(course, assignment.exercises.iter().map(|set| set.id.as_str()))
+fn chapters_of(assignment: &Assignment, context: &Context) -> Chapters {
+    Chapters::for_exercises(&context.course, assignment.exercises.iter().map(|set| set.id.as_str()))
+        .or_all_if_built(context)
 }
 
 /// Builds the tools for grading.

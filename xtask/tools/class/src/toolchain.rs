@@ -61,6 +61,9 @@ impl Extern {
 /// The package that compiles submissions in process; what it may use, learners may use.
 const PACKAGE: &str = "guests-even";
 
+/// A file in the build folder, which says that all chapters have been built there.
+const ALL_BUILT: &str = "all-chapters-built";
+
 /// The chapters that can be graded with a toolchain. A chapter is built whole, because a submission may use all of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Chapters {
@@ -76,6 +79,13 @@ impl Chapters {
         let found = ids.into_iter().flat_map(|id| course.written_as(id));
         let chapters: BTreeSet<String> = found.map(|(chapter, _)| chapter.id.clone()).collect();
         if chapters.len() == course.chapters.len() { Chapters::All } else { Chapters::Only(chapters) }
+    }
+
+    /// These chapters, or all if they have been built here before, by `grade prepare` for example. Then that build serves
+    /// every assignment.
+    #[must_use]
+    pub fn or_all_if_built(self, context: &Context) -> Chapters {
+        if context.scratch().join(ALL_BUILT).exists() { Chapters::All } else { self }
     }
 
     fn ids<'a>(&'a self, course: &'a Course) -> Vec<&'a str> {
@@ -154,6 +164,10 @@ impl Toolchain {
         let output = compile::cargo(context, meter, "judge", &chapters.cargo_args(&context.course), &[])?;
         if !output.success {
             return Err(output.failure(&context.root, "The grader does not compile"));
+        }
+        if *chapters == Chapters::All {
+            // Without it, the next assignment only gets a build of its own.
+            let _ = fs::write(context.scratch().join(ALL_BUILT), "");
         }
         let program = |name: &str| {
             let programs = output.artifacts.iter().filter(|artifact| artifact.target.name == name);

@@ -266,3 +266,38 @@ fn other_accounts_can_read_neither_answers_nor_marks() {
         assert_eq!(desk.0.path("out").join(file).metadata().unwrap().permissions().mode() & 0o077, 0, "{file}");
     }
 }
+
+#[test]
+fn a_namesake_with_another_id_is_reviewed_and_a_slip_in_an_id_is_not() {
+    let desk = Desk::with_sheet("marking-namesake", CLASS);
+    desk.mark("Ann Roe,7744,,,3\nBo Li,020,,,2", "").exits(1).says("This may be Ann Roe (001)");
+    assert_eq!(desk.totals(), ["", "2", ""]);
+}
+
+#[test]
+fn a_grade_by_hand_stays_and_an_exported_one_is_replaced() {
+    let desk = Desk::with_sheet("marking-by-hand", CLASS);
+    let headings = "Identifier,Full name,Status,Grade,Maximum Grade,Grade can be changed,Last modified (grade)";
+    desk.0.write(
+        "moodle.csv",
+        format!("{headings}\nParticipant 1,Ann Roe,,6,7.00,Yes,-\nParticipant 2,Bo Li,,,7.00,Yes,-"),
+    );
+    let grades = |rows: &str, options: &str, status| {
+        desk.mark(rows, &format!("--worksheet @moodle.csv {options}")).exits(status);
+        desk.0.write("moodle.csv", desk.0.read("out/marked/gradebook.csv"));
+        desk.column("gradebook", 3)
+    };
+    assert_eq!(grades(",1,,,3\n,2,,,1", "", 1), ["6", "1"]);
+    assert_eq!(grades(",1,,,3\n,2,,,2", "", 1), ["6", "2"]);
+    assert_eq!(grades(",1,,,3\n,2,,,2", "--replace-grades", 0), ["3", "2"]);
+}
+
+#[test]
+fn a_list_with_rounded_ids_or_in_an_unnamed_code_page_is_refused() {
+    let desk = Desk::new("marking-lists", "Name,ID\nAnn,2.02401E+11\n");
+    desk.run("amdahl --students @class.csv --out @new").exits(2).says("has lost its last digits");
+    desk.draw().exits(0).says("has lost its last digits");
+    desk.0.write("class.csv", b"\xc8\xe2\xe0\xed\n");
+    desk.run("amdahl --students @class.csv --out @new").exits(2).says("CSV UTF-8");
+    desk.run("amdahl --students @class.csv --out @new --encoding windows-1251").exits(0).says("Иван");
+}

@@ -10,7 +10,13 @@ use crate::pages::{Audience, Site};
 const REASON: &str = "One wrong index";
 
 fn rule(due: Option<&str>) -> LateRule {
-    LateRule { due: due.map(str::to_owned), percent_per_day: 10.0, max_percent: 25.0, ..LateRule::default() }
+    LateRule {
+        due: due.map(str::to_owned),
+        percent_per_day: 10.0,
+        max_percent: 25.0,
+        if_unclear: IfUnclear::Assume,
+        ..LateRule::default()
+    }
 }
 
 /// One submission that earns 8 of 12 in `flaky_rpc`, because of a hidden seed, and 6.66 of 10 in `raft`.
@@ -92,7 +98,7 @@ fn in_a_time_zone_a_day_ends_at_the_same_time_of_day_and_without_one_that_is_not
         assert_eq!(penalty(report(None, Some(handed_in)), &berlin, None), (of_calendar, String::new()), "{handed_in}");
         let (percent, message) = penalty(report(None, Some(handed_in)), &rule(Some(due)), None);
         assert!(
-            percent == of_hours && (percent == of_calendar || message.contains("time_zone")),
+            percent == of_hours && (percent == of_calendar || message.contains("are assumed")),
             "{handed_in}: {message}"
         );
     }
@@ -171,14 +177,14 @@ fn an_extension_moves_the_deadline_and_stated_days_count_before_all_else() {
 #[test]
 fn without_a_time_the_platform_is_believed_and_the_instructor_is_told_what_is_not_known() {
     let (percent, message) = penalty(report(Some(true), None), &rule(None), None);
-    assert!(percent == 10.0 && message.starts_with("@SUM(1+1): late, but it is not known by how much"), "{message}");
+    assert!(percent == 10.0 && message.starts_with("@SUM(1+1): the days late are not clear"), "{message}");
     let flat = LateRule { max_percent: 10.0, ..rule(None) };
     assert_eq!(penalty(report(Some(true), None), &flat, None), (10.0, String::new()));
     assert_eq!(penalty(report(Some(false), None), &rule(None), None), (0.0, String::new()));
     let extension = Some(Timing::Extension("2026-11-22T00:00:00Z".parse().unwrap()));
     for (late, timing) in [(None, None), (Some(true), extension)] {
         let (percent, message) = penalty(report(late, None), &rule(None), timing);
-        assert!(percent == 0.0 && message.contains("not known whether this was late"), "{message}");
+        assert!(percent == 0.0 && message.contains("are assumed"), "{message}");
     }
 }
 
@@ -304,6 +310,6 @@ fn without_a_time_the_instructor_is_told_that_grace_or_free_days_may_not_fit() {
     let flat_with_grace = LateRule { max_percent: 10.0, free_days: 0, ..lenient() };
     for (rule, expected) in [(lenient(), 0.0), (flat_with_grace, 10.0)] {
         let (percent, message) = penalty(report(Some(true), None), &rule, None);
-        assert!(percent == expected && message.contains("not known by how much"), "{message}");
+        assert!(percent == expected && message.contains("are assumed"), "{message}");
     }
 }

@@ -251,9 +251,11 @@ fn what_is_not_clearly_a_number_is_refused_with_its_line() {
 }
 
 #[test]
-fn a_rule_without_grace_or_free_days_is_stored_as_the_releases_stored_it() {
+fn a_rule_that_a_release_has_stored_goes_on_assuming_and_a_new_one_withholds() {
     let stored = r#"{"due":null,"percent_per_day":10.0,"max_percent":100.0}"#;
     let rule = read("[[exercise]]\nid = 'first'\n[late]\npercent_per_day = 10").unwrap().late.unwrap();
-    assert_eq!(serde_json::to_string(&rule).unwrap(), stored);
-    assert_eq!(serde_json::from_str::<LateRule>(stored).unwrap(), rule);
+    assert_eq!(serde_json::from_str::<LateRule>(&serde_json::to_string(&rule).unwrap()).unwrap(), rule);
+    assert_eq!(rule.if_unclear, late::IfUnclear::Withhold);
+    let released = LateRule { if_unclear: late::IfUnclear::AsReleased, ..rule };
+    assert_eq!(serde_json::from_str::<LateRule>(stored).unwrap(), released);
 }

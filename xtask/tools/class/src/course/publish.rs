@@ -40,7 +40,8 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
     }
     if let Some(path) = &outputs.gradebook {
         let worksheet = outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
-        let book = gradebook::write(report, worksheet.as_ref());
+        let platform = published.class.iter().find_map(|one| Some(one.origin.as_ref()?.platform));
+        let book = gradebook::write(report, platform, worksheet.as_ref(), SystemTime::now());
         write_table(path, &book.text)?;
         book.notes.iter().for_each(|note| eprintln!("{}: {note}", path.display()));
     }

@@ -29,15 +29,15 @@ pub struct GradeBook {
     pub notes: Vec<String>,
 }
 
-/// The scores of a class, for the platform of the first submission that has a platform. With Moodle's `worksheet`, the
+/// The scores of a class, for the `platform` that it came from. With Moodle's `worksheet`, the
 /// result is that worksheet, filled in. A class without a platform gets the columns of `--csv`.
-pub fn write(report: &ClassReport, worksheet: Option<&Worksheet>) -> GradeBook {
-    write_at(report, worksheet, SystemTime::now())
-}
-
-fn write_at(report: &ClassReport, worksheet: Option<&Worksheet>, now: SystemTime) -> GradeBook {
-    let first = report.submissions.iter().find_map(|graded| Some(graded.origin.as_ref()?.platform));
-    let Some(platform) = worksheet.map(|_| Platform::Moodle).or(first) else {
+pub fn write(
+    report: &ClassReport,
+    platform: Option<Platform>,
+    worksheet: Option<&Worksheet>,
+    now: SystemTime,
+) -> GradeBook {
+    let Some(platform) = worksheet.map(|_| Platform::Moodle).or(platform) else {
         let note = "These submissions are not an export of a platform, so the grade book has the columns of --csv.";
         return GradeBook { text: format!("{BYTE_ORDER_MARK}{}", csv::write(report)), notes: vec![note.to_owned()] };
     };

@@ -185,7 +185,7 @@ fn the_sheet_of_a_student_does_not_depend_on_what_the_step_does() {
         assert!(questions.iter().all(|page| page.html.contains(text)), "{text}");
     }
     assert!(answers.contains("may go beyond") && questions.iter().all(|page| !page.html.contains("may go beyond")));
-    for text in ["&lt;u&gt;old", "&lt;s&gt;new", "&lt;q&gt;reply", "cargo xtask play the-token", "without a jail"] {
+    for text in ["&lt;u&gt;old", "&lt;s&gt;new", "&lt;q&gt;reply", "cargo xtask play the-token"] {
         assert!(answers.contains(text), "{text}");
     }
 }

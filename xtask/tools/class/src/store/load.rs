@@ -72,7 +72,7 @@ impl Results {
             }
         }
         // This file is only an explanation. If it is missing or damaged, no grade changes.
-        let reasons = intake::read(&folder.join(NOT_GRADED), ONE).ok();
+        let reasons = spreadsheet::text::read(&folder.join(NOT_GRADED), ONE).ok();
         let ungraded = reasons.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
         Results { header, parts, ungraded, notes }
     }
@@ -128,10 +128,10 @@ pub(super) fn read_part(
 ) -> Result<Option<VerdictRecord>, String> {
     let path = part_path(folder, submission, exercise);
     let because = |reason: &str| format!("{} {reason}", path.display());
-    let text = match intake::read(&path, ONE) {
+    let text = match spreadsheet::text::read(&path, ONE) {
         Ok(text) => text,
         Err(refused) if refused.is_missing() => return Ok(None),
-        Err(Refused::NotUtf8 { .. } | Refused::Zipped) => return Err(because("is damaged")),
+        Err(Refused::UnknownEncoding | Refused::Zipped) => return Err(because("is damaged")),
         Err(refused) => return Err(because(&refused.to_string())),
     };
     let file: VerdictFile<VerdictRecord> = serde_json::from_str(&text).map_err(|_| because("is damaged"))?;
@@ -150,11 +150,11 @@ struct Versioned {
 }
 
 pub(super) fn parse<T: DeserializeOwned>(path: &Path, limit: Limit) -> Result<T, Failure> {
-    let text = intake::read(path, limit).map_err(|refused| {
+    let text = spreadsheet::text::read(path, limit).map_err(|refused| {
         let why = match refused {
             // As a build's artifacts are downloaded.
             Refused::Zipped => "is a zip archive. Unpack it".to_owned(),
-            Refused::NotUtf8 { .. } => "is damaged, or no results at all".to_owned(),
+            Refused::UnknownEncoding => "is damaged, or no results at all".to_owned(),
             refused => refused.to_string(),
         };
         Failure::new(format!(

@@ -146,7 +146,7 @@ fn what_is_no_text_is_refused() {
     let scratch = Scratch::new("no-text");
     scratch.write("ann/first.rs", b"\x89PNG\0\xff");
     scratch.write("ann/second.rs", b"PK\x03\x04");
-    assert!(outcome_of(&only(&scratch), "first").starts_with("first.rs is not text in UTF-8, UTF-16 or Windows-1252."));
+    assert!(outcome_of(&only(&scratch), "first").starts_with("first.rs is not UTF-8"));
     assert!(outcome_of(&only(&scratch), "second").starts_with("second.rs is a document or an archive"));
 }
 
@@ -159,16 +159,15 @@ fn sources_and_modules_are_read_as_windows_saves_them() {
     let scratch = Scratch::new("encodings");
     scratch.write("ann/first.rs", utf16("\u{feff}mod a; // Zoë"));
     scratch.write("ann/copy/first.rs", "mod a; // Zoë");
-    scratch.write("ann/first/a.rs", b"// Zo\xeb");
-    scratch.write("ann/second.txt", utf16("fn f() {}"));
+    scratch.write("ann/first/a.rs", utf16("\u{feff}// Zoë"));
+    scratch.write("ann/second.txt", utf16("\u{feff}fn f() {}"));
     let ann = only(&scratch);
     assert!(outcome_of(&ann, "first").ends_with("first.rs: mod a; // Zoë"), "a copy in another encoding is the same");
     assert_eq!(outcome_of(&ann, "second"), "second.txt: fn f() {}");
     std::fs::remove_dir_all(scratch.0.join("ann/copy")).unwrap();
     let ann = only(&scratch);
     assert_eq!(ann.sources["first"].as_ref().unwrap().code.modules["first/a.rs"], "// Zoë");
-    let notes =
-        ["first.rs is not UTF-8, so it is read as UTF-16.", "first/a.rs is not UTF-8, so it is read as Windows-1252."];
+    let notes = ["first.rs is not UTF-8, so it was converted.", "first/a.rs is not UTF-8, so it was converted."];
     assert_eq!(ann.notes[..2], notes);
 }
 
@@ -375,8 +374,9 @@ fn two_submissions_of_one_name_are_both_graded_under_their_own() {
         (outcome_of(&all[0], "first"), outcome_of(&all[1], "first")),
         ("first.rs: folder".into(), "first.rs: archive".into())
     );
-    let note = "Several submissions have this name: ann, ann.tar. All are graded; which counts?";
-    assert_eq!((&all[0].notes[..], &all[1].notes[..], all[2].notes.len()), (&[note.into()][..], &[note.into()][..], 0));
+    let listed = entries(&scratch.0, &course()).unwrap().entries;
+    let doubt = vec![Doubt::owner("Several submissions have this name: ann, ann.tar.")];
+    assert_eq!(Vec::from_iter(listed.into_iter().map(|entry| entry.doubts)), [doubt.clone(), doubt, Vec::new()]);
 }
 
 #[test]

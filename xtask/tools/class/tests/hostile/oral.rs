@@ -68,12 +68,17 @@ fn each_student_is_asked_about_their_own_code_and_broken_code_stops_nobody() {
         "cy: no question on lamport_clock: it does not compile: error",
         "di: no question on lamport_clock: it panics",
         "There are questions for 2 of 4 submissions.",
-        "without a jail",
     ] {
         assert!(told.contains(line), "{line}\n{told}");
     }
     let read = |path: &str| fs::read_to_string(desk.path().join("sheets").join(path)).expect(path);
     let answers = read("answers.html");
+    let seed =
+        |answers: &str| answers.split_once("--seed ").and_then(|(_, rest)| rest.split('<').next()?.parse::<u64>().ok());
+    let at_home = class(&[("ada", clock("solutions"))]);
+    oral(&at_home, "lamport_clock");
+    let at_home = fs::read_to_string(at_home.path().join("sheets/answers.html")).expect("it has answers");
+    assert_ne!(seed(&answers).expect("a seed was drawn"), seed(&at_home).expect("a seed was drawn"));
     let mut tokens = Vec::new();
     for (number, name, tick) in [(1, "ada", 1), (2, "bo", 1000)] {
         let sheet = read(&format!("students/{name}.html"));

@@ -7,13 +7,13 @@ use serde_json::{Value, json};
 use testkit::Ran;
 
 use crate::command::Classroom;
-use crate::platforms::NO_COMPILER;
+use crate::platforms::{NO_COMPILER, says};
 use crate::{AS_COMMAND, trial};
 
 pub fn trials() -> Vec<Trial> {
     vec![
         trial("a_deadline_without_seconds_is_at_second_0", without_seconds),
-        trial("a_day_of_25_hours_is_one_day_in_a_time_zone_and_noted_without_one", change_of_clocks),
+        trial("a_day_of_25_hours_is_one_day_in_a_time_zone_and_in_doubt_without_one", change_of_clocks),
         trial("assignments_and_overrides_are_read_as_windows_saves_them", encodings),
         trial("an_assignment_beyond_its_limit_gets_a_short_refusal", too_large),
         trial("the_autograder_takes_the_penalty_by_gradescopes_times", autograder),
@@ -81,8 +81,8 @@ fn without_seconds() {
 fn change_of_clocks() {
     let due = "due = 2026-10-31T20:00:00-04:00";
     let classroom = export(due, "2026-11-01 19:30:00.000000000 -05:00");
-    let (score, notes, said) = graded(&classroom, CLASS);
-    assert!(score == 5.6 && notes.contains("clocks were changed") && said.contains("time_zone ="), "{notes}{said}");
+    let ran = run(&classroom, CLASS).exits(1);
+    says(&ran.stderr, &["5.6 to 7 points", "time_zone ="]);
     classroom.write("hw.toml", homework(&format!("{due}\ntime_zone = \"America/New_York\"")));
     for line in ["merge results --assignment hw.toml --json", &format!("{CLASS} --resume"), "merge results --json"] {
         let (score, notes, said) = graded(&classroom, line);
@@ -97,14 +97,14 @@ fn change_of_clocks() {
 fn encodings() {
     let utf16 = |text: &str| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
     let windows_1252 = |text: &str| text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<u8>>();
-    for encode in [utf16, windows_1252] {
+    for (encode, option) in [(utf16 as fn(&str) -> Vec<u8>, ""), (windows_1252, "--encoding latin1")] {
         let classroom = export("", "2026-11-21 12:00:00 Z");
         let save = |path, text: &str| fs::write(classroom.path(path), encode(&text.replace('\n', "\r\n"))).unwrap();
         save("hw.toml", &format!("title = \"Übung 3\"\n{}", homework("due = 2026-11-20T23:59:59+01:00")));
-        assert!(run(&classroom, CLASS).exits(0).stdout.contains("Übung 3"));
+        assert!(run(&classroom, &format!("{CLASS} {option}")).exits(0).stdout.contains("Übung 3"));
         let extra = "[[override]]\nstudent = 'Zoë'\nexercise = 'lamport_clock'\nextra_credit = 3\nreason = 'Schön.'\n";
         save("results/overrides.toml", extra);
-        let (score, notes, _) = graded(&classroom, "merge results --json");
+        let (score, notes, _) = graded(&classroom, &format!("merge results --json {option}"));
         assert!(score == 9.0 && notes.contains("Schön."), "{score} {notes}");
     }
 }
@@ -120,7 +120,7 @@ fn too_large() {
 fn five_days_late() -> Value {
     json!({
         "created_at": "2026-11-25T10:00:00.000000-08:00",
-        "assignment": { "due_date": "2026-11-20T15:59:59.000000-08:00" },
+        "assignment": { "due_date": "2026-11-20T15:59:59.000000-08:00", "late_due_date": "2026-11-27T15:59:59-08:00" },
     })
 }
 
@@ -130,7 +130,6 @@ fn autograder() {
         let (_, _, said) = graded(&classroom, ONE);
         let (shown, output) = on_gradescope(&classroom);
         assert!(shown == score && output.contains("handed in 25 November 2026"), "{due}: {shown} {output}");
-        assert!(output.contains("after Gradescope's last date"), "{output}");
         assert_eq!(said.contains("but `due` counts"), score != 3.5, "{said}");
         assert_eq!(graded(&classroom, "merge results --json").0, score);
     }
@@ -144,7 +143,6 @@ fn metadata_is_kept() {
 
 fn extensions() {
     let mut metadata = five_days_late();
-    metadata["assignment"]["late_due_date"] = json!("2026-11-27T15:59:59.000000-08:00");
     let user = |day: u32| {
         let dates = json!({ "due_date": format!("2026-11-{day}T15:59:59.000000-08:00"), "late_due_date": null });
         json!({ "id": day, "name": "Ann Lee", "email": "ann@example.edu", "assignment": dates })
@@ -161,15 +159,22 @@ fn extensions() {
 
 fn no_time() {
     let classroom = autograder_folder("", &json!({ "created_at": "2026-11-25T10:00:00Z" }));
-    assert!(graded(&classroom, ONE).2.contains("Give the assignment's table [late] a `due`."));
-    assert!(on_gradescope(&classroom).1.contains("The deadline is not known"));
+    let withheld = |why: &str| {
+        let said = run(&classroom, ONE).exits(1).stderr.clone();
+        let results = fs::read_to_string(classroom.path("results.json")).unwrap();
+        assert!(results.contains(why) && !results.contains("\"score\""), "{results}");
+        said
+    };
+    says(&withheld("The deadline is not known"), &["Give the assignment's table [late] a `due`."]);
+    let mut by_staff = five_days_late();
+    by_staff["assignment"]["late_due_date"] = Value::Null;
+    classroom.write("submission_metadata.json", by_staff.to_string());
+    withheld("after Gradescope's last date");
     classroom.write("submission_metadata.json", r#"{"created_at": "yesterday"}"#);
     let ran = run(&classroom, ONE);
     assert!(ran.status == Some(2) && ran.stderr.contains("`yesterday` is not a time"), "{ran:?}");
     // A student's own copy of the file is not believed.
     fs::remove_file(classroom.path("submission_metadata.json")).unwrap();
     classroom.write("submission/submission_metadata.json", five_days_late().to_string());
-    assert!(graded(&classroom, ONE).2.contains("it is not known whether this was late"));
-    let (score, output) = on_gradescope(&classroom);
-    assert!(score == 7.0 && output.contains("The time of handing in is not known"), "{output}");
+    withheld("The time of handing in is not known");
 }

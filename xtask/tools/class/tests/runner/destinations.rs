@@ -27,7 +27,7 @@ pub fn trials() -> Vec<Trial> {
 }
 
 const GRADE: &str = "class --assignment hw.toml --out out";
-const CSV: &str = "name,score,max_score,";
+const CSV: &str = "\u{feff}name,score,max_score,";
 
 /// An export of Classroom 50 with three students.
 fn classroom() -> Classroom {

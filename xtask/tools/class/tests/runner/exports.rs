@@ -11,8 +11,8 @@ use crate::{AS_COMMAND, trial};
 
 pub fn trials() -> Vec<Trial> {
     vec![
-        trial("a_commit_that_is_dated_before_its_late_tag_is_told_until_the_instructor_decides", backdated),
-        trial("without_a_deadline_a_tag_long_after_its_commit_is_told", backdated_without_deadline),
+        trial("a_commit_that_is_dated_before_its_late_tag_has_no_score_until_the_instructor_decides", backdated),
+        trial("without_a_deadline_a_tag_long_after_its_commit_is_a_doubt", backdated_without_deadline),
         trial("a_heading_that_is_typed_as_words_is_read", retyped_headings),
         trial("results_that_powershell_has_written_again_are_merged_and_resumed", results_in_utf_16),
     ]
@@ -40,7 +40,7 @@ fn classroom(due: &str) -> Classroom {
 /// What is said, and the rows of the grade book.
 fn run(classroom: &Classroom, line: &str) -> (String, Vec<String>) {
     let ran = Ran::from(classroom.command(line).env(AS_COMMAND, NO_COMPILER).output().unwrap());
-    assert_eq!(ran.status, Some(0), "{}", ran.stderr);
+    assert_eq!(ran.status, Some(i32::from(ran.stderr.contains(DOUBT))), "{}", ran.stderr);
     (ran.stderr, read(classroom, "grades.csv").lines().skip(1).map(str::to_owned).collect())
 }
 
@@ -48,18 +48,18 @@ fn read(classroom: &Classroom, path: &str) -> String {
     fs::read_to_string(classroom.path(path)).unwrap()
 }
 
-const DOUBT: &str = "note: ann: the tag is later than the commit";
+const DOUBT: &str = "student = \"ann\"\ndays =";
 
 fn backdated() {
     let classroom = classroom(DUE);
     let (said, book) = run(&classroom, GRADE);
-    assert_eq!(book, ["ann,,10,10", "ben,,10,10", "cid,,9,10"]);
-    assert!(said.contains(DOUBT), "{said}");
+    assert_eq!(book, ["ben,,10,10", "cid,,9,10"]);
+    assert!(said.contains("ann has 5 to 10 points"), "{said}");
     let all = read(&classroom, "all.csv");
-    assert!(all.contains("the last tag is from 2026-11-24T10:00:00Z, which is 5 days late."), "{all}");
-    assert_eq!(all.matches("the last tag").count(), 1, "{all}");
+    assert!(all.contains("but its tag 2026-11-24T10:00:00Z"), "{all}");
+    assert_eq!(all.matches("its tag").count(), 1, "{all}");
     for (decision, is_told, row) in [
-        ("[[extension]]\nuntil = 2026-11-22T00:00:00Z", true, "ann,,10,10"),
+        ("[[extension]]\nuntil = 2026-11-22T00:00:00Z", true, "ben,,10,10"),
         ("[[extension]]\nuntil = 2026-11-25T00:00:00Z", false, "ann,,10,10"),
         ("[[late]]\ndays = 5", false, "ann,,5,10"),
     ] {
@@ -73,7 +73,7 @@ fn backdated_without_deadline() {
     let classroom = classroom("");
     let (said, _) = run(&classroom, GRADE);
     assert!(said.contains(DOUBT), "{said}");
-    assert_eq!(read(&classroom, "all.csv").matches("which may be late.").count(), 1);
+    assert!(read(&classroom, "all.csv").contains("but its tag 2026-11-24T10:00:00Z"));
 }
 
 fn retyped_headings() {

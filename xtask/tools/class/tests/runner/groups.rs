@@ -80,7 +80,10 @@ fn alone() {
     let classroom = classroom("");
     grade(&classroom, "").exits(0);
     classroom.write("late/submission_3/raft.rs", "fn right() {}");
-    classroom.write("late/submission_metadata.yml", "submission_3:\n  :submitters:\n  - :name: Kim\n    :sid: '3'\n");
+    classroom.write(
+        "late/submission_metadata.yml",
+        "submission_3:\n  :submitters:\n  - :name: Kim\n    :sid: '3'\n  :created_at: 2026-11-01 10:00:00 Z\n",
+    );
     let ran = platforms::run(&classroom, "late --assignment homework-3.toml --resume");
     says(&ran.stderr, &["Kim has handed in again, and also keeps the mark of Kim & Ira."]);
     says(&ran.stdout, &["3 submissions"]);

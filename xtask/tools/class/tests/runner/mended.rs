@@ -71,7 +71,7 @@ fn mistyped() {
 fn late() {
     let classroom = classroom();
     classroom.write("hw", "late 10");
-    classroom.write("out/overrides.toml", "[[late]]\nstudent = \"bob\"\ndays = 2\nreason = \"By mail.\"\n");
+    classroom.write("out/overrides.toml", "[[late]]\nstudent = \"bob\"\ndays = 2\nreason = \"By mail.\"\n[[late]]\nstudent = 'ada'\ndays = 0\nreason = 'In class.'\n");
     assert_eq!(classroom.run("class --out out --assignment hw").exits(0).stdout, "ada,10\nbob,8\n");
     classroom.graded();
     classroom.write("hw", "late 25");

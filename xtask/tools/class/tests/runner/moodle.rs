@@ -16,11 +16,11 @@ pub fn trials() -> Vec<Trial> {
         trial("moodles_times_cost_their_days_in_every_later_report", times),
         trial("moodles_extensions_count_and_so_do_ours_by_email_or_id", extensions),
         trial("moodles_due_date_of_one_student_counts_in_any_language", user_overrides),
-        trial("moodles_ambiguous_times_are_told_and_cost_nothing", ambiguous),
-        trial("moodles_times_in_another_zone_cost_nothing_until_it_is_named", other_zone),
+        trial("moodles_ambiguous_times_are_not_guessed", ambiguous),
+        trial("moodles_times_in_another_zone_give_no_score_until_it_is_named", other_zone),
         trial("moodles_status_says_who_is_late_if_we_have_no_deadline", no_deadline),
         trial("moodles_groups_and_anonymous_participants_have_times", groups_and_anonymous),
-        trial("moodles_worksheet_changes_no_stored_score", stored),
+        trial("moodles_times_are_read_by_grade_and_not_by_merge", stored),
         trial("moodles_importer_finds_each_page_in_the_zip", feedback),
     ]
 }
@@ -61,8 +61,9 @@ fn attempt(classroom: &Classroom, line: &str) -> Ran {
 /// The scores in the order of the names, and what the command has said.
 fn scores(classroom: &Classroom, line: &str) -> (Vec<f64>, String) {
     let out = if line.starts_with("merge") { "" } else { " --out results" };
-    let ran = attempt(classroom, &format!("{line}{out} --json")).exits(0);
-    let report: Value = serde_json::from_str(&ran.stdout).unwrap();
+    let ran = attempt(classroom, &format!("{line}{out} --json"));
+    let report: Value = serde_json::from_str(&ran.stdout).expect(&ran.stderr);
+    assert_eq!(ran.status, Some(i32::from(report.get("not_graded").is_some())), "{}", ran.stderr);
     jsonschema::validate(&serde_json::from_str(class::formats::json::SCHEMA).unwrap(), &report).unwrap();
     let scores = report["submissions"].as_array().unwrap().iter().map(|one| one["score"].as_f64().unwrap());
     (scores.collect(), ran.stderr.clone())
@@ -99,22 +100,24 @@ fn user_overrides() {
     assert_eq!(scores(&export(BERLIN, &["Ann_10", "Ben_11"], worksheet), GRADE).0, [40.0, 28.0]);
     // Without the status, it is not known which column has the deadlines.
     let (all, said) = scores(&export(BERLIN, &["Ann_10", "Ben_11"], &worksheet.replace("Status", "Tila")), GRADE);
-    assert!(all == [40.0, 40.0] && said.contains("was not found in the worksheet"), "{said}");
+    assert!(all.is_empty() && said.contains("were not recognised"), "{said}");
 }
 
 fn ambiguous() {
     let late = " - 9 days 2 hours late";
     let rows = [(late, "Sunday, 31 October 2027, 2:30 AM"), (late, "02/03/2027 10:00"), (late, "-"), (late, "#####")];
     let (all, said) = scores(&class(BERLIN, &rows), GRADE);
-    assert_eq!(all, [40.0; 4]);
+    // The first is far too late in either hour.
+    assert_eq!(all, [0.0]);
     says(&said, &["comes twice in Europe/Berlin", "with the day or with the month", "has no time", "`#####` is not"]);
     // Another row shows which comes first.
     let rows = [(" - 17 days late", "2/1/2027 23:59"), (LATE.0, "1/18/2027 3:05")];
     assert_eq!(scores(&class(&format!("{BERLIN}\nmax_percent = 90"), &rows), GRADE).0, [4.0, 28.0]);
     let unreadable = [(" - Extension granted until: 18 stycznia 2027, 23:59", LATE.1)];
-    assert_eq!(scores(&class(BERLIN, &unreadable), GRADE).0, [40.0]);
-    let (all, said) = scores(&class("due = 2027-01-15T23:59:59+01:00", &[LATE]), GRADE);
-    assert!(all == [40.0] && said.contains("their time zone is not known"), "{said}");
+    assert_eq!(scores(&class(BERLIN, &unreadable), GRADE).0, [0.0; 0]);
+    let no_zone =
+        attempt(&class("due = 2027-01-15T23:59:59+01:00", &[LATE]), &format!("{GRADE} --out results")).exits(2);
+    says(&no_zone.stderr, &["their time zone is not known"]);
 }
 
 fn other_zone() {
@@ -123,7 +126,7 @@ fn other_zone() {
         [("", "Saturday, 16 January 2027, 5:00 AM"), (" - 20 hours 1 min late", "Sunday, 17 January 2027, 2:00 AM")];
     let classroom = class(&new_york, &rows);
     let (all, said) = scores(&classroom, GRADE);
-    assert!(all == [40.0, 40.0] && said.contains("later than Moodle's status says"), "{said}");
+    assert!(all.is_empty() && said.contains("does not fit Moodle's status"), "{said}");
     assert_eq!(scores(&classroom, &format!("{GRADE} --worksheet-zone Europe/Berlin")).0, [40.0, 36.0]);
     says(&attempt(&classroom, &format!("{GRADE} --worksheet-zone Berlin")).exits(2).stderr, &["`Europe/Berlin`?"]);
     // No zone explains two days, so Moodle has another deadline or none.
@@ -131,7 +134,8 @@ fn other_zone() {
 }
 
 fn no_deadline() {
-    assert_eq!(scores(&class("", &[ON_TIME, LATE]), GRADE).0, [40.0, 36.0]);
+    assert_eq!(scores(&class("", &[ON_TIME, LATE]), GRADE).0, [40.0]);
+    assert_eq!(scores(&class("max_percent = 10", &[ON_TIME, LATE]), GRADE).0, [40.0, 36.0]);
 }
 
 fn groups_and_anonymous() {
@@ -150,15 +154,19 @@ fn groups_and_anonymous() {
 
 fn stored() {
     let classroom = class(BERLIN, &[LATE]);
-    says(&run(&classroom, "class --assignment homework-3.toml").stderr, &["--resume --worksheet FILE"]);
+    says(&scores(&classroom, "class --assignment homework-3.toml").1, &["--resume --worksheet FILE"]);
     let (all, said) = scores(&classroom, "merge results --worksheet ws.csv --gradebook grades.csv --handout pages");
-    assert!(all == [40.0] && said.contains("--resume --worksheet FILE"), "{said}");
+    assert!(all.is_empty() && said.contains("--resume --worksheet FILE"), "{said}");
+    classroom.write("results/overrides.toml", "[[late]]\nstudent = 'ann@example.org'\ndays = 0\nreason = 'Ill.'");
+    assert_eq!(scores(&classroom, "merge results --worksheet ws.csv --handout pages").0, [40.0]);
     says(&read(&classroom, "pages/pages.csv"), &["Ann@example.org"]);
+    classroom.write("results/overrides.toml", "");
     assert_eq!(scores(&classroom, &format!("{GRADE} --resume")).0, [28.0]);
 }
 
 fn feedback() {
-    let classroom = export(BERLIN, &["Zoë O'Neil_10", ".NET 7_11", "Default group", "Ann_12", "Ben_12"], "");
+    let classroom =
+        export("if_unclear = 'assume'", &["Zoë O'Neil_10", ".NET 7_11", "Default group", "Ann_12", "Ben_12"], "");
     let said = run(&classroom, "class --assignment homework-3.toml --handout pages").stderr;
     says(&said, &["Default group has no page in the zip", "Ben has no page in the zip", "Upload multiple feedback"]);
     let mut zip = zip::ZipArchive::new(File::open(classroom.path("pages/feedback-for-moodle.zip")).unwrap()).unwrap();

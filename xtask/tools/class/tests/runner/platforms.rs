@@ -115,7 +115,7 @@ fn canvas() {
 fn adjusted() {
     let export = zip(&[("leeann_LATE_123_456_raft.rs", RIGHT), ("oyelaradayo_126_link.html", b"<a>")]);
     let classroom = classroom(&[("submissions.zip", &export)]);
-    classroom.write("homework-3.toml", format!("{HOMEWORK}[late]\npercent_per_day = 10\n"));
+    classroom.write("homework-3.toml", format!("{HOMEWORK}[late]\npercent_per_day = 10\nmax_percent = 10\n"));
     let entry = "[[override]]\nstudent = \"oyelaradayo\"\nexercise = \"raft\"\npoints = 30\nreason = \"Read online.\"";
     classroom.write("results/overrides.toml", entry);
     let (said, book) = follow(&classroom, "Canvas");
@@ -222,10 +222,11 @@ fn packaging() {
         ("class/raft.rs", RIGHT),
     ]);
     classroom.write("homework-3.toml", format!("{HOMEWORK}[[exercise]]\nid = \"paxos\"\npoints = 10\n"));
+    classroom.write("results/overrides.toml", "[[decision]]\nstudent = 'cid'\ncounts = true");
     let ran = run(&classroom, "class --assignment homework-3.toml --csv scores.csv --html pages");
     let taken = "raft_final.rs is graded as raft.rs.";
     let torn = "be read, and seems to be damaged";
-    let no_text = "paxos.rs is not text";
+    let no_text = "paxos.rs is not UTF-8";
     says(&ran.stderr, &[taken, torn, no_text]);
     says(&ran.stdout, &["ben is not graded: The archive"]);
     let rows =

@@ -68,7 +68,7 @@ fn grade(seed: u64) -> (usize, usize) {
         if random.random_bool(0.5) { (zone, offset) } else { *ZONES.choose(random).unwrap() };
     let is_zone_stated = random.random_bool(0.3);
     let [offset, profile_offset] = [offset, profile_offset].map(|minutes| FixedOffset::east_opt(60 * minutes).unwrap());
-    let whole_minute: Time = format!("2027-02-05T23:59:00{offset}").parse().unwrap();
+    let whole_minute: Time = format!("2027-02-11T23:59:00{offset}").parse().unwrap();
     let due = whole_minute + TimeDelta::seconds(*[0, 59].choose(random).unwrap());
     let grace_minutes = *[0, 15].choose(random).unwrap();
     // If neither the zone nor the deadline in Moodle is the assignment's, nothing in the worksheet shows either.

@@ -27,11 +27,13 @@ fn book(classroom: &Classroom, options: &str) -> (String, Vec<String>) {
 
 fn numbered_teams() {
     let mut files = vec![("class/team_1_123_456_raft.rs", RIGHT), ("class/team_2_124_457_raft.rs", WRONG)];
-    says(&book(&classroom(&files), "").0, &["They are read as team_1 with id 123 (team_1_123_456_raft.rs), team_2"]);
+    let unclear =
+        crate::doubts::attempt(&classroom(&files), "class --assignment homework-3.toml --out results").exits(1);
+    says(&unclear.stderr, &["It is read as team_1 with id 123", "withheld for 2 submissions"]);
     files.push(("class/team_3_LATE_125_458_raft.rs", RIGHT));
     let (said, rows) = book(&classroom(&files), "");
     assert_eq!(rows, ["team_1,123,,,,40", "team_2,124,,,,0", "team_3,125,,,,40"]);
-    assert!(said.contains("team_3, id 125, late: raft.rs") && !said.contains("They are read as"), "{said}");
+    assert!(said.contains("team_3, id 125, late: raft.rs") && !said.contains("It is read as"), "{said}");
 }
 
 fn numbered_archives() {
@@ -53,7 +55,7 @@ fn numbered_archives() {
 fn from_windows() {
     let utf16: Vec<u8> = [0xff, 0xfe].into_iter().chain(RIGHT.iter().flat_map(|byte| [*byte, 0])).collect();
     let classroom = classroom(&[("class/ann/raft.rs", &utf16), ("class/ben.zip", &zip(&[("src\\raft.rs", RIGHT)]))]);
-    let rows = ["ann,40,40,isolated,40,\"raft.rs is not UTF-8, so it is read as UTF-16.\"", "ben,40,40,isolated,40,"];
+    let rows = ["ann,40,40,isolated,40,\"raft.rs is not UTF-8, so it was converted.\"", "ben,40,40,isolated,40,"];
     assert_eq!(book(&classroom, "").1, rows);
 }
 
@@ -77,7 +79,7 @@ fn windows_worksheet() {
     let file = std::fs::File::options().write(true).open(classroom.path("ws.csv")).unwrap();
     file.set_modified(SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000)).unwrap();
     assert_eq!(
-        book(&classroom, "--worksheet ws.csv").1,
+        book(&classroom, "--worksheet ws.csv --encoding windows-1252").1,
         ["Participant 12,Zoë Müller,100,100.00,Yes,2023-11-14T22:13:20Z,"]
     );
 }

@@ -44,8 +44,11 @@ fn filled(sheet: impl Into<Vec<u8>>, students: &[(&str, &str, f64)]) -> (Vec<Str
 
 #[test]
 fn canvas_gets_no_row_whose_owner_is_unsure_and_no_formula() {
-    let book =
-        write(&class(Platform::Canvas, &[("=a", "1", 1.5), ("b", "2", 2.0), ("c", "2", 3.0), ("d", "", 4.0)]), None);
+    let book = write_at(
+        &class(Platform::Canvas, &[("=a", "1", 1.5), ("b", "2", 2.0), ("c", "2", 3.0), ("d", "", 4.0)]),
+        None,
+        SystemTime::now(),
+    );
     assert_eq!(book.text, "\u{feff}Student,ID,SIS User ID,SIS Login ID,Section,Faultlines\r\n'=a,1,,,,1.5\r\n");
     assert_eq!(book.notes.iter().filter(|note| note.contains("has no score in the grade book")).count(), 3);
 }
@@ -171,8 +174,7 @@ fn a_worksheet_is_written_back_as_moodle_reads_it_however_a_spreadsheet_saved_it
                  Participant 1;Zoë Dvo?ák;;40,00;Yes;-\r\n;;;;;;;\r\nParticipant 2;Ben;3,5;40,00;Yes;-; Good. ;\r\n";
     let whole = sheet.replace('?', "ř");
     let utf16 = format!("\u{feff}{}", whole.replace(';', "\t")).encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let windows_1252 = sheet.chars().map(|c| u8::try_from(c).unwrap()).collect();
-    for bytes in [format!("sep=;\n{whole}").into_bytes(), utf16, windows_1252] {
+    for bytes in [format!("sep=;\n{whole}").into_bytes(), utf16, sheet.into()] {
         let rows = filled(bytes, &[("Zoë Dvořák", "1", 7.5)]).0;
         assert_eq!(rows[0].replace('?', "ř"), format!("Participant 1,Zoë Dvořák,7.5,\"40,00\",Yes,{SAVED},"));
         assert_eq!(rows[1], "Participant 2,Ben,3.5,\"40,00\",Yes,-, Good. ");
@@ -200,4 +202,8 @@ fn a_score_gets_the_present_time_unless_its_import_could_erase_newer_feedback() 
 fn what_moodle_will_not_take_is_told() {
     let notes = filled(GROUPS, &[("Ann", "1", 41.0)]).1;
     assert!(notes.contains("Ann has more than full points") && notes.contains("no column \"Last modified"), "{notes}");
+}
+
+fn write_at(report: &ClassReport, worksheet: Option<&Worksheet>, now: SystemTime) -> GradeBook {
+    write(report, report.submissions.iter().find_map(|graded| Some(graded.origin.as_ref()?.platform)), worksheet, now)
 }

@@ -111,7 +111,8 @@ fn a_name_is_the_same_however_its_letters_are_composed() {
     scratch.write("M\u{fc}ller.zip", plain_zip(&[("first.rs", b"")]));
     let all = class(&scratch);
     assert_eq!(names(&all), ["M\u{fc}ller", "M\u{fc}ller.zip"]);
-    assert!(all[0].notes[0].starts_with("Several submissions have this name"));
+    let listed = crate::submissions::entries(&scratch.0, &crate::tests::course()).unwrap();
+    assert!(listed.entries[0].doubts[0].why.starts_with("Several submissions have this name"));
 }
 
 #[test]

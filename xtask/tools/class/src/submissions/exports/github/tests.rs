@@ -18,12 +18,15 @@ fn of_ann(scores: impl AsRef<[u8]>) -> Result<Listing, String> {
     listing("class", &["hw-ann"], Some(scores.as_ref()))
 }
 
-/// When Ann handed in, by a column of these cells of which hers is the first; and the notes about the export.
+/// When Ann handed in, by a column of these cells of which hers is the first; and the doubts about that.
 fn handed_in(cells: &[&str]) -> Result<(String, String), String> {
     let rows: String =
         cells.iter().zip(["ann", "ben", "cid"]).map(|(cell, user)| format!("{user},,\"{cell}\",,\n")).collect();
     let listing = of_ann(format!("{HEADINGS}{rows}"))?;
-    Ok((listing.entries[0].origin.clone().unwrap().handed_in.unwrap(), listing.notes[1..].join("\n")))
+    Ok((
+        listing.entries[0].origin.clone().unwrap().handed_in.unwrap(),
+        listing.entries[0].doubts.iter().map(|it| it.why.clone()).collect(),
+    ))
 }
 
 #[test]
@@ -37,7 +40,7 @@ fn scores_that_a_spreadsheet_has_saved_say_the_same() {
     let german = clean.replace(',', ";").replace("true", "WAHR").replace('\n', "\r\n;;;;\r\n");
     let unicode = format!("\u{feff}{}", clean.replace(',', "\t").replace("true", "TRUE"));
     for saved in [
-        german.chars().map(|c| u8::try_from(c).unwrap()).collect(),
+        german.clone().into_bytes(),
         unicode.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         clean.replace("Ann,", "Ann\0,").into_bytes(),
         format!("\u{feff}sep=;\n{german}").into_bytes(),
@@ -48,7 +51,7 @@ fn scores_that_a_spreadsheet_has_saved_say_the_same() {
 }
 
 #[test]
-fn a_rewritten_time_is_read_and_a_missing_zone_is_told() {
+fn a_rewritten_time_is_read_and_a_missing_zone_is_a_doubt() {
     let evening = "2026-11-22T22:11:00Z";
     for cell in ["2026-11-22 22:11:00 UTC", "2026-11-22T22:11Z", "22.11.2026 22:11 +0000"] {
         assert_eq!(handed_in(&[cell]).unwrap(), (evening.to_owned(), String::new()));
@@ -57,7 +60,7 @@ fn a_rewritten_time_is_read_and_a_missing_zone_is_told() {
     for cell in ["2026-11-22 22:11:00", "22.11.2026 22:11", "22/11/2026 22:11", "11/22/2026, 10:11:00 PM"] {
         let (time, note) = handed_in(&[cell]).unwrap();
         assert_eq!(time, evening);
-        assert!(note.contains(&format!("in line 2, `{cell}` has no time zone. Such times are read as UTC")), "{note}");
+        assert!(note.contains("has no zone"), "{note}");
     }
 }
 
@@ -112,19 +115,19 @@ fn the_latest_tag_is_kept_even_if_its_commit_is_the_oldest() {
     let origin = ann.origin.as_ref().unwrap();
     assert_eq!(origin.handed_in.as_deref(), Some("2026-11-19T10:00:00Z"));
     assert_eq!(origin.tagged.as_deref(), Some("2026-11-25T10:00:00Z"));
-    assert!(ann.notes[0].starts_with("The tag `submit/final` has no time in it."), "{:?}", ann.notes);
+    assert!(ann.doubts[0].why.starts_with("The tag `submit/final` has no time in it"), "{:?}", ann.doubts);
 }
 
 #[test]
-fn two_repositories_of_one_student_get_a_note_unless_the_roster_has_both() {
+fn two_repositories_of_one_student_are_in_doubt_unless_the_roster_has_both() {
     let clones = ["hw-ann", "hw-ann-1", "hw-ann-lee", "hw-team-1", "hw-team-2"];
     let noted = |listing: Listing| {
         let entries = listing.entries.into_iter();
         entries
-            .flat_map(|entry| entry.notes.into_iter().map(move |note| format!("{}: {note}", entry.name)))
+            .flat_map(|entry| entry.doubts.into_iter().map(move |doubt| format!("{}: {}", entry.name, doubt.why)))
             .collect::<Vec<_>>()
     };
-    let note = "These repositories may be one student's: hw-ann, hw-ann-1. Each is graded; which counts?";
+    let note = "These repositories may be one student's: hw-ann, hw-ann-1.";
     let both = [format!("ann: {note}"), format!("ann-1: {note}")];
     assert_eq!(noted(listing("hw-submissions", &clones, None).unwrap()), both);
     let with_roster =

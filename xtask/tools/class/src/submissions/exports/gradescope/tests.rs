@@ -37,8 +37,12 @@ fn metadata_that_an_editor_of_windows_has_saved_says_the_same() {
     assert_eq!((&*expected.students[0].name, expected.handed_in.as_deref()), ("Zoë", Some("2026-11-22T10:11:12Z")));
     let text = format!("{ANN}{}", outputs()).replace('\n', "\r\n");
     assert_eq!(origin(format!("\u{feff}{text}").as_bytes()), expected);
-    assert_eq!(origin(&text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()), expected);
-    assert_eq!(origin(&text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<_>>()), expected);
+    assert_eq!(
+        origin(&format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()),
+        expected
+    );
+    let code_page = text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<_>>();
+    assert!(listing(&code_page).unwrap_err().contains("--encoding"));
 }
 
 #[test]
@@ -102,7 +106,8 @@ fn what_could_be_read_in_two_ways_is_refused() {
 fn a_time_or_a_student_that_is_not_known_is_told() {
     let notes = |metadata: &str| {
         let listing = listing(metadata).unwrap();
-        [&listing.notes[1..], &listing.entries[0].notes].concat().join("\n")
+        let doubts = Vec::from_iter(listing.entries[0].doubts.iter().map(|it| it.why.clone()));
+        [&listing.notes[1..], &listing.entries[0].notes, &doubts].concat().join("\n")
     };
     assert_eq!(notes(ANN), "");
     assert!(
@@ -110,7 +115,7 @@ fn a_time_or_a_student_that_is_not_known_is_told() {
     );
     assert!(notes(ANN.split("  :created_at").next().unwrap()).contains("does not say when this was handed in"));
     for metadata in ["", "submission_1:\n  :submitters: []\n"] {
-        assert!(notes(metadata).contains("names no student for submission_1."), "{metadata}");
+        assert!(notes(metadata).contains("names no student for it."), "{metadata}");
     }
 }
 

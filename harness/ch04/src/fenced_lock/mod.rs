@@ -180,7 +180,8 @@ fn table() -> Table<Locks> {
             .random("early_death", runs(2), takeovers::early_death)
             .testing(HANDED_OVER)
                 // No lease expires in this run, so it must give no evidence.
-                .extreme("overtaken_renewal", 1, |draw, _| handovers::overtaken_renewal(draw)),
+                .extreme("overtaken_renewal", 1, |draw, _| handovers::overtaken_renewal(draw))
+                .repeated_if(RELEASED, "renewal_after_the_release", 80, handovers::renewal_after_the_release),
 
         promise(HANDED_OVER, all![handed_over, one_holder, lock_kept, tokens_grow, true_answers],
             &[PASSED_ON, RELEASED])
@@ -190,8 +191,7 @@ fn table() -> Table<Locks> {
             .scripted("quick_queue", runs(1), any_lease(handovers::quick_queue))
             .random("to_and_fro", runs(5), any_lease(handovers::to_and_fro))
             .scripted("again_and_again", runs(2), any_lease(|draw| handovers::again_and_again(draw, 2..=5)))
-            .repeated_if(RELEASED, "overtaken_retry", 150, handovers::overtaken_retry)
-            .repeated_if(RELEASED, "renewal_after_the_release", 80, handovers::renewal_after_the_release),
+            .repeated_if(RELEASED, "overtaken_retry", 150, handovers::overtaken_retry),
 
         promise(LOSS_IS_KNOWN, all![true_answers, losses_reported, writes_answered, only_holders_write, one_holder],
             &[PASSED_ON, HELD_UP])

@@ -24,8 +24,8 @@ pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Ove
     for graded in &mut report.submissions {
         override_marks(graded, overrides);
         let Some(rule) = rule else { continue };
-        let penalty = penalise(graded, rule, zone.as_ref(), overrides);
         let days = Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name));
+        let penalty = penalise(graded, days.assumed, rule, zone.as_ref(), overrides);
         if penalty.is_forgiven() && days.cause(rule).is_none() {
             forgiven.push(graded.name.clone());
         }
@@ -71,7 +71,7 @@ fn override_marks(graded: &mut Graded, overrides: &Overrides) {
 }
 
 /// Takes the late penalty.
-fn penalise(graded: &mut Graded, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Penalty {
+fn penalise(graded: &mut Graded, days: u32, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Penalty {
     let decided = overrides.timing.get(&graded.name);
     graded.notes.extend(decided.map(|(timing, reason)| describe_timing(*timing, reason)));
     let origin = graded.origin.as_ref();
@@ -79,7 +79,6 @@ fn penalise(graded: &mut Graded, rule: &LateRule, zone: Option<&Zone>, overrides
     let times = Times::of(origin, rule, zone, decided);
     let [lateness, without_grace] = [times, times.without_grace()]
         .map(|times| times.lateness(zone, decided, origin.and_then(|origin| origin.late)));
-    let days = lateness.days();
     let extension = times.due.filter(|_| times.is_extended).map(late::format_time);
     graded.notes.extend(extension.map(|until| format!("The deadline was extended to {until} on the platform.")));
     let penalty = Penalty {

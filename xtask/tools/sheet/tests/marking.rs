@@ -295,9 +295,10 @@ fn a_grade_by_hand_stays_and_an_exported_one_is_replaced() {
 #[test]
 fn a_list_with_rounded_ids_or_in_an_unnamed_code_page_is_refused() {
     let desk = Desk::new("marking-lists", "Name,ID\nAnn,2.02401E+11\n");
-    desk.run("amdahl --students @class.csv --out @new").exits(2).says("has lost its last digits");
+    let refusal = || desk.run("amdahl --students @class.csv --out @new").exits(2).stderr.clone();
+    assert!(refusal().contains("has lost its last digits"));
     desk.draw().exits(0).says("has lost its last digits");
     desk.0.write("class.csv", b"\xc8\xe2\xe0\xed\n");
-    desk.run("amdahl --students @class.csv --out @new").exits(2).says("CSV UTF-8");
+    assert!(refusal().contains("CSV UTF-8"));
     desk.run("amdahl --students @class.csv --out @new --encoding windows-1251").exits(0).says("Иван");
 }

@@ -19,7 +19,7 @@ const CHANGE_OF_CLOCKS: TimeDelta = TimeDelta::hours(2);
 /// The numbers of days late that the evidence allows.
 #[derive(Clone, Debug)]
 pub(crate) struct Days {
-    /// With every time taken as it is written. If the evidence is clear, this is the only number.
+    /// With every time taken as it is written, or at its earliest. If the evidence is clear, this is the only number.
     pub assumed: u32,
     pub fewest: u32,
     /// `u32::MAX` if there is no limit.
@@ -87,7 +87,8 @@ impl Days {
         causes.extend(origin.into_iter().flat_map(|origin| of_classroom_50(origin, times, assumed, days_at)));
         let has_reading = (lateness != Lateness::NoTime).then_some(assumed);
         let all = || causes.iter().flat_map(|(_, ends)| *ends).chain(has_reading);
-        Days { assumed, fewest: all().min().unwrap_or(assumed), most: all().max().unwrap_or(assumed), causes }
+        let (fewest, most) = (all().min().unwrap_or(assumed), all().max().unwrap_or(assumed));
+        Days { assumed: assumed.clamp(fewest, most), fewest, most, causes }
     }
 
     /// The first cause that leaves the penalty open.
@@ -148,7 +149,7 @@ pub(super) enum Lateness {
 
 impl Lateness {
     /// The days, at face value.
-    pub fn days(self) -> u32 {
+    fn days(self) -> u32 {
         match self {
             Lateness::Stated(days) | Lateness::Counted(days) => days,
             Lateness::Late => 1,

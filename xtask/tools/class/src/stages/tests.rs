@@ -140,7 +140,7 @@ fn the_reports_of_a_class_name_the_part() {
         due: None,
         extended_to: None,
     });
-    let book = gradebook::write(&report, None);
+    let book = gradebook::write(&report, Some(crate::model::Platform::Canvas), None, std::time::SystemTime::now());
     assert!(book.text.ends_with("Ada,7,,,,6\r\n") && book.notes.contains(&sentence), "{book:?}");
 }
 

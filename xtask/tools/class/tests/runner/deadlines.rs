@@ -82,7 +82,7 @@ fn change_of_clocks() {
     let due = "due = 2026-10-31T20:00:00-04:00";
     let classroom = export(due, "2026-11-01 19:30:00.000000000 -05:00");
     let ran = run(&classroom, CLASS).exits(1);
-    says(&ran.stderr, &["5.6 to 7 points", "time_zone ="]);
+    says(&ran.stderr, &["5.6 to 6.3 points", "time_zone ="]);
     classroom.write("hw.toml", homework(&format!("{due}\ntime_zone = \"America/New_York\"")));
     for line in ["merge results --assignment hw.toml --json", &format!("{CLASS} --resume"), "merge results --json"] {
         let (score, notes, said) = graded(&classroom, line);

@@ -107,8 +107,8 @@ fn ambiguous() {
     let late = " - 9 days 2 hours late";
     let rows = [(late, "Sunday, 31 October 2027, 2:30 AM"), (late, "02/03/2027 10:00"), (late, "-"), (late, "#####")];
     let (all, said) = scores(&class(BERLIN, &rows), GRADE);
-    // The first is far too late in either hour.
-    assert_eq!(all, [0.0]);
+    // The first two are far too late in either reading.
+    assert_eq!(all, [0.0, 0.0]);
     says(&said, &["comes twice in Europe/Berlin", "with the day or with the month", "has no time", "`#####` is not"]);
     // Another row shows which comes first.
     let rows = [(" - 17 days late", "2/1/2027 23:59"), (LATE.0, "1/18/2027 3:05")];

@@ -236,6 +236,7 @@ fn packaging() {
     says(&read(&classroom, "pages/students/ann.html"), &[taken]);
     says(&read(&classroom, "pages/students/cid.html"), &[no_text]);
     // On Gradescope the student reads the reason, and hands in again.
+    classroom.write("results/overrides.toml", "");
     run(&classroom, "--one class/ben.zip --assignment homework-3.toml --gradescope results.json");
     says(&read(&classroom, "results.json"), &[torn]);
 }

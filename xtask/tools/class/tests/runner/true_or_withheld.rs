@@ -71,6 +71,7 @@ fn grade(seed: u64) -> (usize, usize) {
     let whole_minute: Time = format!("2027-02-11T23:59:00{offset}").parse().unwrap();
     let due = whole_minute + TimeDelta::seconds(*[0, 59].choose(random).unwrap());
     let grace_minutes = *[0, 15].choose(random).unwrap();
+    let max_percent = *[10, 100, 100].choose(random).unwrap();
     // If neither the zone nor the deadline in Moodle is the assignment's, nothing in the worksheet shows either.
     let shift_s =
         if profile == zone || is_zone_stated { *[0, 0, -7_200, 5 * DAY_S].choose(random).unwrap() } else { 0 };
@@ -114,7 +115,7 @@ fn grade(seed: u64) -> (usize, usize) {
     }
     classroom.write("ws.csv", &worksheet);
     let rule = format!(
-        "[late]\ndue = {}\ntime_zone = \"{zone}\"\npercent_per_day = 10\ngrace_minutes = {grace_minutes}\n",
+        "[late]\ndue = {}\ntime_zone = \"{zone}\"\npercent_per_day = 10\ngrace_minutes = {grace_minutes}\nmax_percent = {max_percent}\n",
         due.to_rfc3339()
     );
     classroom.write("homework-3.toml", read(&classroom, "homework-3.toml") + &rule);
@@ -132,7 +133,7 @@ fn grade(seed: u64) -> (usize, usize) {
             continue;
         }
         let late_s = (student.handed_in - student.until.unwrap_or(due)).num_seconds() - 60 * grace_minutes;
-        let truth = 40 - 4 * ((late_s.max(0) + DAY_S - 1) / DAY_S);
+        let truth = 40 - 4 * ((late_s.max(0) + DAY_S - 1) / DAY_S).min(max_percent / 10);
         assert!(
             grade == truth.to_string() && !student.is_draft && student.by_hand.is_none(),
             "{grade} for {truth} in {:?}\n{context}",

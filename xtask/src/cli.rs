@@ -122,7 +122,7 @@ pub struct CheckArgs {
     pub root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    pub permission: crate::build::sandbox::Permission,
+    pub permission: Permission,
     /// Look for rarer bugs with many more schedules and larger searches (uses all cores and takes minutes)
     #[arg(long)]
     pub deep: bool,
@@ -250,7 +250,7 @@ pub struct ReplayArgs {
     pub root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    pub permission: crate::build::sandbox::Permission,
+    pub permission: Permission,
     /// Replay a failure that was found with `check --log mine`
     #[arg(long, value_name = "WHOSE")]
     pub log: Option<Whose>,
@@ -284,7 +284,7 @@ pub struct RunArgs {
     pub root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    pub permission: crate::build::sandbox::Permission,
+    pub permission: Permission,
     /// Run replicated_kv on top of your own raft instead of the course's log
     #[arg(long, value_name = "EXERCISE")]
     pub log: Option<LogExercise>,
@@ -492,6 +492,14 @@ pub fn delay_ms(text: &str) -> Result<(u64, u64), String> {
     range.ok_or_else(|| {
         "a delay is in milliseconds, up to 60000: one number, or a minimum and a maximum, as in 20..80".to_owned()
     })
+}
+
+/// The option of every command that has `--root`.
+#[derive(Clone, Copy, Debug, Default, Args)]
+pub struct Permission {
+    /// Run the code in DIR even if this machine has no sandbox. It then has all your permissions
+    #[arg(long)]
+    pub allow_unsandboxed: bool,
 }
 
 #[cfg(test)]

@@ -11,10 +11,9 @@ use std::sync::OnceLock;
 use std::time::UNIX_EPOCH;
 use std::{env, fs, io};
 
-use clap::Args;
-
 use crate::build::compile;
 use crate::build::programs::BuildLock;
+use crate::cli::Permission;
 use crate::course::source::Source;
 use crate::system::files::cannot_write;
 use crate::system::meter::Meter;
@@ -34,14 +33,6 @@ struct Jail {
     launcher: PathBuf,
     /// The folder of the code.
     code: PathBuf,
-}
-
-/// The option of every command that has `--root`.
-#[derive(Clone, Copy, Debug, Default, Args)]
-pub struct Permission {
-    /// Run the code in DIR even if this machine has no sandbox. It then has all your permissions
-    #[arg(long)]
-    pub allow_unsandboxed: bool,
 }
 
 /// What a program needs besides its code.

@@ -15,7 +15,7 @@ pub(crate) mod lateness;
 mod members;
 
 /// Changes the marks of a report, and returns what the instructor should know about that. Where the days late are unclear,
-/// it takes them at face value; [`crate::doubt`] decides whether such a score may be reported.
+/// it takes them at face value; `withhold` decides whether such a score may be reported.
 pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Overrides) -> Vec<String> {
     let zone = rule.and_then(LateRule::zone);
     let overrides = &members::separate(report, overrides);

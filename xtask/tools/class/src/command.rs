@@ -19,7 +19,6 @@ use xtask::system::{interrupt, shell};
 use crate::backend::{Backend, Class, PreparedGrader, ReportData};
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
 use crate::destinations::{self, Inputs};
-use crate::doubt;
 use crate::exit::Exit;
 use crate::formats::classroom50::RunnerEnvironment;
 use crate::formats::gradebook::{self, Worksheet};
@@ -34,6 +33,7 @@ use crate::replaced::{self, Marking};
 use crate::roster::Roster;
 use crate::run::{self, RunOutcome, Unit};
 use crate::store::{self, EarlierResults, Entry, Header, Identity, LockedFolder};
+use crate::withhold;
 use crate::work::{Submission, Ungraded};
 use crate::worksheet;
 
@@ -90,8 +90,9 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     let decided = overrides(&everybody(&claim, &names, &share))?;
     // Whoever grades one submission wants to see how it does, and the message about a withheld score shows that.
     if share.len() > 1 {
-        let marking = doubt::Marking { rule: class.plan.late.as_ref(), overrides: &decided, is_for_the_student: false };
-        doubt::check_before_grading(&share, marking)?;
+        let marking =
+            withhold::Marking { rule: class.plan.late.as_ref(), overrides: &decided, is_for_the_student: false };
+        withhold::check_before_grading(&share, marking)?;
     }
     let ready = backend.prepare(args, &class)?;
     eprint!("{}", packaging::describe_submissions(&share));
@@ -252,11 +253,11 @@ fn publish(
         overrides.members.clear();
     }
     let rule = merged.plan.late.as_ref();
-    let marking = doubt::Marking { rule, overrides: &overrides, is_for_the_student: outputs.of_one().is_some() };
+    let marking = withhold::Marking { rule, overrides: &overrides, is_for_the_student: outputs.of_one().is_some() };
     let file = overrides::path_for(decisions.results);
     let record = file.with_file_name(store::EXPORTED);
     let hand_grades = |report: &ClassReport| gradebook::hand_grades(report, decisions.sheet, &record);
-    let outcome = doubt::final_marks(&mut report, &merged.class, marking, hand_grades);
+    let outcome = withhold::final_marks(&mut report, &merged.class, marking, hand_grades);
     print_notes(&outcome.notes);
     backend.publish(ReportData { plan: &merged.plan, class: &merged.class, report: &report, others }, outputs)?;
     if let Some(sheet) = decisions.sheet.filter(|_| outputs.gradebook.is_some()) {
@@ -267,7 +268,7 @@ fn publish(
         eprintln!("\n{} not graded to the end, and without a score: {}", submissions(names.len()), names.join(", "));
     }
     if !outcome.withheld.is_empty() {
-        eprintln!("\n{}", doubt::describe(&outcome.withheld, &file, &decisions.again));
+        eprintln!("\n{}", withhold::describe(&outcome.withheld, &file, &decisions.again));
     }
     let is_whole = outcome.withheld.is_empty() && merged.ungraded.is_empty() && merged.missing_shares.is_empty();
     Ok(if is_whole { Exit::Graded } else { Exit::NotGraded })

@@ -20,7 +20,6 @@ use crate::backend::{Backend, Class, ListedSubmission, PreparedGrader, ReportDat
 use crate::cli::{AutograderArgs, GradeArgs, Outputs, PrepareArgs};
 use crate::compile;
 use crate::digest::Digest;
-use crate::doubt::Doubt;
 use crate::exit::Exit;
 use crate::formats::autograder::{self, Settings};
 use crate::grader::Judges;
@@ -269,7 +268,7 @@ pub(crate) fn graded(whole: &CompleteSubmission, course: &Course, assignment: &A
         hidden,
         notes: whole.notes.iter().map(Note::to_string).collect(),
         ungraded_exercises: ungraded.map(|part| part.exercise.clone()).collect(),
-        doubts: Doubt::among(&whole.notes),
+        doubts: Note::doubts(&whole.notes),
     }
 }
 

@@ -23,7 +23,7 @@
 //!
 //! - [`model`]: the result of a class; every report is made from it.
 //! - [`overrides`]: the instructor's decisions about individual students; [`adjust`]: applies those and late penalties.
-//! - [`doubt`]: withholds every score that the evidence leaves open.
+//! - [`doubt`]: what the evidence leaves open; `withhold`: takes out every score that depends on that.
 //! - `replaced`: tells the instructor what a new submission changes for a student who was graded before.
 //! - [`roster`]: whom an override can name: a submission, or one member of a group.
 //! - [`slips`]: the lines that results point at, and the lost points that have one cause.
@@ -75,6 +75,7 @@ pub mod store;
 pub mod submissions;
 mod times;
 pub mod toolchain;
+mod withhold;
 pub mod work;
 mod worksheet;
 

@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use intake::Limit;
-use serde::Deserialize;
 use toml::Spanned;
 use xtask::Failure;
 use xtask::system::settings::{Settings, Unusable};
@@ -17,13 +16,14 @@ use xtask::system::settings::{Settings, Unusable};
 use self::written::{Reader, Written, WrittenDecision};
 use crate::assignment::Plan;
 use crate::assignment::file::{self, TomlFile};
-use crate::assignment::late::Time;
 use crate::model::{ExtraCredit, Override};
 use crate::plain;
 use crate::roster::{Member, Named, Roster};
 use crate::store;
 
 mod written;
+
+pub use written::{ClassDecisions, Timing};
 
 /// The name of the file in a folder of results.
 pub const FILE: &str = store::OVERRIDES;
@@ -49,25 +49,6 @@ pub struct Overrides {
     pub members: BTreeMap<String, Member>,
     /// Names that match nobody, but may be members of a group in another share.
     pub unmatched: BTreeSet<String>,
-}
-
-/// The table `[class]`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct ClassDecisions {
-    /// Whether work counts that was uploaded to Moodle, but never submitted.
-    pub drafts_count: Option<bool>,
-    /// Whether scores replace the grades that were given in Moodle.
-    pub replace_grades: Option<bool>,
-}
-
-/// What was decided about how late a submission is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Timing {
-    /// The submission has this deadline.
-    Extension(Time),
-    /// The submission is late by this many days, whatever the platform says. 0 is on time.
-    DaysLate(u32),
 }
 
 impl Overrides {

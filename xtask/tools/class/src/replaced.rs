@@ -6,12 +6,12 @@ use std::path::Path;
 use xtask::Failure;
 
 use crate::backend::Backend;
-use crate::doubt;
 use crate::merge::{Merged, merge};
 use crate::model::{ClassReport, Graded, Mark};
 use crate::overrides::{self, Overrides};
 use crate::plain;
 use crate::store::{self, Replacement, Unreported};
+use crate::withhold;
 
 /// Makes final marks from results, as the reports do.
 pub(crate) struct Marking<'m> {
@@ -24,8 +24,8 @@ impl Marking<'_> {
         let not_graded = merged.ungraded.clone();
         let mut report = ClassReport { not_graded, ..self.backend.report(&merged.plan, &merged.class)? };
         let marking =
-            doubt::Marking { rule: merged.plan.late.as_ref(), overrides: self.overrides, is_for_the_student: false };
-        doubt::final_marks(&mut report, &merged.class, marking, |_| Vec::new());
+            withhold::Marking { rule: merged.plan.late.as_ref(), overrides: self.overrides, is_for_the_student: false };
+        withhold::final_marks(&mut report, &merged.class, marking, |_| Vec::new());
         Ok(report)
     }
 

@@ -29,6 +29,7 @@ pub(crate) mod autograded;
 mod choose;
 mod dated;
 mod exports;
+mod found;
 pub(crate) mod gather;
 pub(crate) mod handed_in;
 mod layers;

@@ -43,6 +43,13 @@ pub enum Note {
     Other(String),
 }
 
+impl Note {
+    /// The doubts among these notes.
+    pub fn doubts(notes: &[Note]) -> Vec<Doubt> {
+        notes.iter().filter_map(|note| if let Note::Doubt(doubt) = note { Some(doubt.clone()) } else { None }).collect()
+    }
+}
+
 /// How the text of a [`Note::Refused`] begins, and what separates its exercises from its reason.
 const REFUSED_PREFIX: &str = "Not graded (";
 const REFUSED_SEPARATOR: &str = "): ";

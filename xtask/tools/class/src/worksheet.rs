@@ -50,7 +50,7 @@ fn add_emails<'o, 'w>(
 pub(crate) fn add_to_stored(worksheet: &Worksheet, entries: &mut [Entry]) {
     let rows = add_emails(worksheet, entries.iter_mut().map(|entry| &mut entry.origin));
     for (entry, rows) in entries.iter_mut().zip(rows) {
-        let draft = draft(&rows).filter(|_| Doubt::among(&entry.notes).iter().all(|it| it.about != About::Draft));
+        let draft = draft(&rows).filter(|_| Note::doubts(&entry.notes).iter().all(|it| it.about != About::Draft));
         entry.notes.extend(draft.map(Note::Doubt));
     }
 }

@@ -63,7 +63,7 @@ pub struct Args {
     root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    permission: sandbox::Permission,
+    permission: xtask::cli::Permission,
     /// Print the path of the page without opening a browser
     #[arg(long)]
     no_open: bool,

@@ -41,7 +41,7 @@ pub struct Args {
     root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    permission: sandbox::Permission,
+    permission: xtask::cli::Permission,
     /// Play with the reference solution plus one planted bug (the lesson's puzzle gives its name)
     #[arg(long, value_name = "NAME", conflicts_with_all = ["root", "solutions"])]
     mutant: Option<String>,

@@ -5,15 +5,33 @@ use serde::Deserialize;
 use toml::{Spanned, Value};
 use xtask::Failure;
 
-use super::{ClassDecisions, Timing};
 use crate::assignment::file::TomlFile;
-use crate::assignment::late::LateRule;
+use crate::assignment::late::{LateRule, Time};
 use crate::assignment::number::Number;
 use crate::assignment::{Plan, PlannedExercise};
 use crate::model::{ExtraCredit, Override, hundredths, label, sum};
 use crate::plain;
 use crate::roster::{Named, Roster};
 use crate::submissions::short_list;
+
+/// The table `[class]`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ClassDecisions {
+    /// Whether work counts that was uploaded to Moodle, but never submitted.
+    pub drafts_count: Option<bool>,
+    /// Whether scores replace the grades that were given in Moodle.
+    pub replace_grades: Option<bool>,
+}
+
+/// What was decided about how late a submission is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Timing {
+    /// The submission has this deadline.
+    Extension(Time),
+    /// The submission is late by this many days, whatever the platform says. 0 is on time.
+    DaysLate(u32),
+}
 
 /// The file as it is written.
 #[derive(Deserialize)]

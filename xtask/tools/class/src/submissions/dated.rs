@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Datelike, NaiveDate, NaiveDateTime};
 
-use super::exports::Found;
+use super::found::Found;
 use super::walk::Location;
 use super::{short_list, shown};
 use crate::doubt::Doubt;

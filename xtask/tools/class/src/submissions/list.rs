@@ -11,7 +11,8 @@ use std::path::Path;
 use xtask::Failure;
 use xtask::course::Course;
 
-use super::exports::{self, ClassFolder, Export, Found};
+use super::exports::{self, ClassFolder, Export};
+use super::found::Found;
 use super::gather::Gatherer;
 use super::walk::Location;
 use super::wanted::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_exercises_folder, is_skipped};

@@ -8,10 +8,11 @@ use chrono::{DateTime, SecondsFormat};
 use intake::{Limit, excerpt};
 use xtask::Failure;
 
-use super::{ClassFolder, Export, Found, is_number, student};
+use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
 use crate::doubt::Doubt;
 use crate::model::{Platform, Student};
+use crate::submissions::found::Found;
 use crate::submissions::walk::Location;
 use crate::submissions::{Refusal, shown};
 

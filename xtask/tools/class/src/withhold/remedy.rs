@@ -3,12 +3,19 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::Withheld;
 use crate::adjust::lateness::Unclear;
 use crate::model::Platform;
 use crate::overrides::{self, FILE, quoted};
 use crate::plain;
 use crate::progress::submissions;
+
+/// A submission that has no score until the instructor decides.
+pub(crate) struct Withheld {
+    pub(super) name: String,
+    /// The lowest and the highest score, if only the late penalty is open.
+    pub(super) scores: Option<(f64, f64)>,
+    pub(super) remedies: Vec<Remedy>,
+}
 
 /// What decides a doubt.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -52,9 +52,10 @@ pub(crate) fn final_marks(
     let mut withheld = Vec::new();
     let mut withhold = |report: &mut ClassReport, name: &str, questions: Vec<Question>, scores| {
         if !questions.is_empty() {
-            let (reasons, remedies) = questions.into_iter().map(|it| (sentence_part(&it.why), it.remedy)).unzip();
-            report.mark_not_graded(name, reasons);
-            withheld.push(Withheld { name: name.to_owned(), scores, remedies });
+            let (reasons, remedies): (Vec<String>, _) =
+                questions.into_iter().map(|it| (sentence_part(&it.why), it.remedy)).unzip();
+            report.mark_not_graded(name, reasons.clone());
+            withheld.push(Withheld { name: name.to_owned(), scores, reasons, remedies });
         }
     };
     for complete in class {

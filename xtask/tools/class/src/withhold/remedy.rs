@@ -14,6 +14,7 @@ pub(crate) struct Withheld {
     pub(super) name: String,
     /// The lowest and the highest score, if only the late penalty is open.
     pub(super) scores: Option<(f64, f64)>,
+    pub(super) reasons: Vec<String>,
     pub(super) remedies: Vec<Remedy>,
 }
 
@@ -109,18 +110,15 @@ pub(super) fn before_grading(name: &str, unclear: &Unclear) -> String {
 /// the reports again.
 pub(crate) fn describe(withheld: &[Withheld], overrides: &Path, again: &str) -> String {
     let entries = |one: &Withheld| {
+        let name = plain::line(&one.name);
         let scores = one.scores.map(|(lowest, highest)| {
-            format!(
-                "# {} has {} to {} points.\n",
-                plain::line(&one.name),
-                plain::points(lowest),
-                plain::points(highest)
-            )
+            format!("# {name} has {} to {} points.", plain::points(lowest), plain::points(highest))
         });
         let entries: BTreeSet<String> = one.remedies.iter().filter_map(|remedy| remedy.entry(&one.name)).collect();
-        Vec::from_iter(entries.into_iter().map(|entry| scores.clone().unwrap_or_default() + &entry))
+        let reasons = one.reasons.iter().map(|why| format!("# {name}: {}.", plain::line(why)));
+        (!entries.is_empty()).then(|| Vec::from_iter(reasons.chain(scores).chain(entries)).join("\n"))
     };
-    let entries: Vec<String> = withheld.iter().flat_map(entries).collect();
+    let entries: Vec<String> = withheld.iter().filter_map(entries).collect();
     let mut parts = vec![format!("The score is withheld for {}, because it is in doubt.", submissions(withheld.len()))];
     for advice in withheld.iter().flat_map(|one| &one.remedies).flat_map(Remedy::for_the_class) {
         if !parts.contains(&advice) {

@@ -207,7 +207,7 @@ pub fn overtaken_retry(draw: &mut Draw) -> Schedule {
     };
     let entries = [
         acquire_and_release(client(1), FROM_MS),
-        acquire(client(2), waiter_ms),
+        acquire_and_release(client(2), waiter_ms),
         late(client(1), service(), HARMLESS_DELAY_MS, FROM_MS..granted_ms),
         late(service(), client(1), grant_late_ms, FROM_MS..granted_ms),
         late(client(1), service(), HARMLESS_DELAY_MS, released_ms..END_MS),

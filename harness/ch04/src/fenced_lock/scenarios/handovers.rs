@@ -224,15 +224,16 @@ pub fn overtaken_retry(draw: &mut Draw) -> Schedule {
 pub fn renewal_after_the_release(draw: &mut Draw) -> Schedule {
     const END_MS: u64 = TIME_TO_GRANT_MS + 2 * LEASE_MS;
     const LATE_MS: u64 = HARMLESS_DELAY_MS + MAX_LATENCY_MS;
-    let release_ms = TIME_TO_GRANT_MS + draw.random.random_range(0..LEASE_MS / 2);
-    let waiter_ms = release_ms - draw.random.random_range(0..LEASE_MS / 2);
+    // A short hold makes it the first renewal that the service has ever seen.
+    let release_ms = TIME_TO_GRANT_MS + draw.random.random_range(2 * LATE_MS..LEASE_MS * 2 / 3);
+    let waiter_ms = draw.random.random_range(TIME_TO_GRANT_MS + MAX_ROUND_TRIP_MS..release_ms);
     // The lock is free again when the renewal, its grant and another release have arrived.
     let waiter_late_ms = release_ms + 3 * LATE_MS - MAX_LATENCY_MS;
     let late = |from, to, span_ms: Range<u64>| {
         fault(at(span_ms.start).delay_link_for(from, to, HARMLESS_DELAY_MS, span_ms.end - span_ms.start))
     };
     let entries = [
-        hold(client(1), START_MS..release_ms),
+        hold(client(1), TIME_TO_GRANT_MS..release_ms),
         acquire(client(2), waiter_ms),
         late(client(1), service(), release_ms - HARMLESS_DELAY_MS..release_ms),
         late(client(1), service(), release_ms + 1..END_MS),

@@ -9,9 +9,11 @@ use std::process::{Command, Stdio};
 
 use class::model::{ClassReport, Graded, NotGraded};
 use report::{CheckStatus, ExerciseResult, ExerciseStatus};
-use xtask::cli::CheckArgs;
-use xtask::learner::check;
-use xtask::{Context, Exit};
+use xtask::Context;
+use xtask::course::source::Source;
+use xtask::course::target;
+use xtask::supervise::grade::{self, Request};
+use xtask::system::meter::Meter;
 
 use crate::corpus::{Corpus, Entry, Make, STOLEN};
 use crate::{course, folder};
@@ -64,9 +66,12 @@ impl Site {
         ))
         .expect("the folder is ours");
         let context = Context::load().expect("tests run in a checkout").plain();
-        let args =
-            CheckArgs { targets: vec![entry.exercise.clone()], root: Some(handed_in.clone()), ..CheckArgs::default() };
-        assert_eq!(check::run(&context, &args).expect("the course compiles"), Exit::Ok);
+        // At home it is their own code, so it runs without a jail.
+        let selection =
+            target::select(&context.course, std::slice::from_ref(&entry.exercise)).expect("it is an exercise");
+        let request = Request::new(selection, Source::Folder(handed_in.clone()));
+        let summary = grade::grade(&context, &request, &Meter::silent()).expect("the course compiles");
+        assert!(summary.exercises().all(|result| result.status == report::ExerciseStatus::Passed), "{summary:?}");
         let notes = fs::read_to_string(notes).expect("a node has booted");
         let draws: BTreeSet<u64> = notes.lines().map(|line| line.parse().expect("a number")).collect();
         fill_in(format!("{:#?}.binary_search(&draw).is_ok()", Vec::from_iter(draws))).expect("the folder is ours");

@@ -65,16 +65,17 @@ pub(crate) fn final_marks(
         }
     }
     let notes = adjust(report, rule, overrides);
-    for graded in report.submissions.clone() {
-        if let Some(reason) = left_out(&graded.name, &graded.doubts, overrides) {
-            report.mark_not_graded(&graded.name, vec![reason.to_owned()]);
+    for name in Vec::from_iter(report.submissions.iter().map(|graded| graded.name.clone())) {
+        let Some(graded) = report.index_of(&name).map(|index| &report.submissions[index]) else { continue };
+        if let Some(reason) = left_out(&name, &graded.doubts, overrides) {
+            report.mark_not_graded(&name, vec![reason.to_owned()]);
             continue;
         }
-        let mut questions = Vec::from_iter(graded.doubts.iter().filter_map(|doubt| question(&graded, doubt, marking)));
-        let late = rule.and_then(|rule| late_question(&graded, rule, overrides));
+        let mut questions = Vec::from_iter(graded.doubts.iter().filter_map(|doubt| question(graded, doubt, marking)));
+        let late = rule.and_then(|rule| late_question(graded, rule, overrides));
         let scores = late.as_ref().map(|(_, scores)| *scores).filter(|_| questions.is_empty());
         questions.extend(late.map(|(question, _)| question));
-        withhold(report, &graded.name, questions, scores);
+        withhold(report, &name, questions, scores);
     }
     for (name, grade) in hand_grades(report).into_iter().filter(|(name, _)| !overrides.replaces_grade(name)) {
         withhold(report, &name, vec![Question { why: grade.to_string(), remedy: Remedy::ReplaceGrade }], None);

@@ -87,7 +87,8 @@ impl Days {
         causes.extend(origin.into_iter().flat_map(|origin| of_classroom_50(origin, times, assumed, days_at)));
         let has_reading = (lateness != Lateness::NoTime).then_some(assumed);
         let all = || causes.iter().flat_map(|(_, ends)| *ends).chain(has_reading);
-        let (fewest, most) = (all().min().unwrap_or(assumed), all().max().unwrap_or(assumed));
+        let fewest = all().min().unwrap_or(assumed);
+        let most = all().max().unwrap_or(assumed);
         Days { assumed: assumed.clamp(fewest, most), fewest, most, causes }
     }
 

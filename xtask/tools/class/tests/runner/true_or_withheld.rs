@@ -158,7 +158,8 @@ fn grade(seed: u64) -> (usize, usize) {
 
 fn true_or_withheld() {
     let (exported, all): (Vec<usize>, Vec<usize>) = (0..CLASSES).map(grade).unzip();
-    let (exported, all): (usize, usize) = (exported.iter().sum(), all.iter().sum());
+    let exported: usize = exported.iter().sum();
+    let all: usize = all.iter().sum();
     // Withholding everything would be true too.
     assert!(exported * 3 > all && exported < all, "{exported} of {all} scores were exported");
 }

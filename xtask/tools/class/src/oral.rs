@@ -27,12 +27,16 @@ use report::play::{Answer, End, EndKind, Node, PromiseResult, Request};
 use self::question::QuestionAndKey;
 use self::rng::HashRng;
 use self::run::Run;
-use self::step::{Rating, Step};
+use self::step::{Rating, Step, Suitability};
 use crate::assignment::AssignedExercise;
 
 /// How many runs are tried. The last ones have no requests, for code that does only the first stages.
 const TRIES: usize = 8;
 const TRIES_WITH_REQUESTS: usize = 5;
+
+/// How many more runs are tried while the best step is [generic](Suitability::Generic). Such code does exchange messages,
+/// so it is bad luck that none of them has mattered yet.
+const EXTRA_TRIES: usize = 16;
 
 /// One exercise of one submission, ready to be played.
 pub(crate) trait Player {
@@ -98,8 +102,13 @@ pub(crate) fn find_question(
     let nodes = player.play_with_judge(&Request::default())?.nodes;
     let mut best: Option<((bool, Rating), QuestionAndKey)> = None;
     let mut first_end = None;
-    for attempt in 0..TRIES {
-        let Attempt { answer, run, step } = match try_a_run(player, &nodes, attempt < TRIES_WITH_REQUESTS, rng) {
+    for attempt in 0..TRIES + EXTRA_TRIES {
+        let is_generic = best.as_ref().is_some_and(|((_, rating), _)| rating.suitability == Suitability::Generic);
+        if attempt >= TRIES && !is_generic {
+            break;
+        }
+        let with_requests = !(TRIES_WITH_REQUESTS..TRIES).contains(&attempt);
+        let Attempt { answer, run, step } = match try_a_run(player, &nodes, with_requests, rng) {
             Ok(tried) => tried,
             // No further try: each hang takes long.
             Err(why) => {

@@ -231,6 +231,16 @@ fn breaking(token: &str, promises: &[&str]) -> Answer {
 }
 
 #[test]
+fn more_runs_are_tried_while_no_message_has_mattered() {
+    let answer = |token: &str, state| {
+        let run = after_a_request(&[("boot", "0"), ("request", "1"), ("message", state)]).json();
+        Ok(Answer { run, token: token.to_owned(), ..Answer::default() })
+    };
+    let tries = [vec![answer("behind", "2"); TRIES + 3], vec![answer("ahead", "8")]].concat();
+    assert_eq!(key(&tries, &set("")).expect("it has steps").token, "ahead");
+}
+
+#[test]
 fn for_a_part_a_run_within_its_stages_goes_first() {
     let todo = Answer { end: Some(End { kind: EndKind::Todo, words: String::new() }), ..breaking("beyond", &[]) };
     for beyond in [breaking("beyond", &["entries_stay"]), todo] {

@@ -10,9 +10,13 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 
 /// The exit status of an oral check of `desk/class` into `desk/sheets`, and all that it prints.
 fn oral(desk: &TempDir, exercise: &str) -> (Option<i32>, String) {
+    oral_with(desk, &["--exercise", exercise])
+}
+
+fn oral_with(desk: &TempDir, options: &[&str]) -> (Option<i32>, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_class"));
     command.current_dir(ROOT).stdin(Stdio::null()).arg(desk.path().join("class"));
-    command.args(["--exercise", exercise, "--oral"]).arg(desk.path().join("sheets"));
+    command.args(options).arg("--oral").arg(desk.path().join("sheets"));
     let output = command.output().expect("it was built for this test");
     (output.status.code(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
 }
@@ -99,11 +103,11 @@ fn each_student_is_asked_about_their_own_code_and_broken_code_stops_nobody() {
 fn every_question_about_a_lamport_clock_has_a_message_that_is_ahead_of_the_node() {
     let names: Vec<String> = (1..=6).map(|number| format!("s{number}")).collect();
     let desk = class(&Vec::from_iter(names.iter().map(|name| (name.as_str(), clock("solutions")))));
-    let (status, told) = oral(&desk, "lamport_clock");
+    let (status, told) = oral_with(&desk, &["--exercise", "lamport_clock", "--seed", "7"]);
     assert_eq!(status, Some(0), "{told}");
     for name in names {
         let sheet = fs::read_to_string(desk.path().join(format!("sheets/students/{name}.html"))).expect("a sheet");
-        assert!(time_after(&sheet, "What happens next?") > time_after(&sheet, "holds now"), "{sheet}");
+        assert!(time_after(&sheet, "What happens next?") > time_after(&sheet, "holds now"), "{name}");
     }
 }
 

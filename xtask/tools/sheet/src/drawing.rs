@@ -28,7 +28,7 @@ pub fn run(args: DrawArgs) -> Result<String, Failure> {
     let columns = args.columns.unwrap_or_default();
     let class = args.students.map(|path| Class::load(&path, &columns, seed.edition())).transpose()?;
     // With a seed, this may be the list from which sheets were handed out.
-    if let Some(why) = class.as_ref().and_then(Class::rounded_ids).filter(|_| is_new) {
+    if let Some(why) = class.as_ref().and_then(Class::damaged_ids).filter(|_| is_new) {
         return Err(Failure::new(format!(
             "Nothing was written: {why}\n\nDownload the list again. Don't save it with a spreadsheet, or import its ids as text."
         )));

@@ -124,9 +124,18 @@ impl Class {
     }
 
     /// Why the ids can't be the students' own, if a spreadsheet has rounded them.
-    pub fn rounded_ids(&self) -> Option<String> {
+    fn rounded_ids(&self) -> Option<String> {
         let id = self.students.iter().filter_map(|student| student.id.as_ref()).find(|id| lookup::is_rounded(id))?;
         Some(format!("a spreadsheet has rounded the ids, so `{id}` has lost its last digits."))
+    }
+
+    /// Why no new sheet may depend on these ids: a clean copy of the list would give other problems.
+    pub fn damaged_ids(&self) -> Option<String> {
+        let mut ids = self.students.iter().map(|student| &student.identity);
+        let with_decimals =
+            ids.find(|id| lookup::without_zero_decimals(id).parse::<u128>().is_ok() && id.contains(['.', ',']));
+        let with_decimals = with_decimals.map(|id| format!("a program has added decimals to the ids, as in `{id}`."));
+        self.rounded_ids().or(with_decimals)
     }
 
     /// Such an id can't be read as the plain number, because sheets that were handed out must keep their problems.

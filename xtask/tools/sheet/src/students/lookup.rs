@@ -43,10 +43,13 @@ impl Keys {
 
 /// A spreadsheet may write the id 1001 as `1.001`, `1 001` or `1001.0`.
 pub(super) fn unformatted(id: &str) -> String {
-    let whole = [".0", ",0", ".00", ",00"].iter().find_map(|zeros| id.strip_suffix(zeros)).unwrap_or(id);
-    let groups: Vec<&str> = whole.split(['.', ',', ' ', '\'', '’']).collect();
+    let groups: Vec<&str> = without_zero_decimals(id).split(['.', ',', ' ', '\'', '’']).collect();
     let is_number = groups[1..].iter().all(|group| group.len() == 3) && groups.concat().parse::<u128>().is_ok();
     if is_number { groups.concat() } else { id.to_owned() }
+}
+
+pub(super) fn without_zero_decimals(id: &str) -> &str {
+    [".0", ",0", ".00", ",00"].iter().find_map(|zeros| id.strip_suffix(zeros)).unwrap_or(id)
 }
 
 /// Whether a spreadsheet has rounded a long id, as in `2.02401E+11`.

@@ -51,6 +51,7 @@ fn an_id_that_a_spreadsheet_has_formatted_keeps_its_problems_and_gets_a_warning(
         for edition in [Edition::First, Edition::Second] {
             assert_eq!(identities(&list, edition), ["7", id]);
         }
+        assert_eq!(parse(&list).unwrap().damaged_ids().is_some(), id.starts_with("1001"), "{id}");
         let summary = parse(&list).unwrap().summary();
         assert!(summary.contains(&format!("`{id}` gets other problems than `1001`")), "{summary}");
     }

@@ -4,7 +4,7 @@
 //! so every format that shows notes shows the reason. Students read those notes while hidden results are still secret,
 //! so no note says what the checks gave.
 
-use self::lateness::{Days, Times};
+use self::lateness::Days;
 use crate::assignment::late::{self, IfUnclear, LateRule};
 use crate::assignment::zone::Zone;
 use crate::model::{ClassReport, Graded, Mark, Penalty};
@@ -24,8 +24,9 @@ pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Ove
     for graded in &mut report.submissions {
         override_marks(graded, overrides);
         let Some(rule) = rule else { continue };
-        let days = Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name));
-        let penalty = penalise(graded, days.assumed, rule, zone.as_ref(), overrides);
+        let days =
+            Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name), overrides.class);
+        let penalty = penalise(graded, &days, rule, zone.as_ref(), overrides);
         if penalty.is_forgiven() && days.cause(rule).is_none() {
             forgiven.push(graded.name.clone());
         }
@@ -71,12 +72,12 @@ fn override_marks(graded: &mut Graded, overrides: &Overrides) {
 }
 
 /// Takes the late penalty.
-fn penalise(graded: &mut Graded, days: u32, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Penalty {
+fn penalise(graded: &mut Graded, days: &Days, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Penalty {
     let decided = overrides.timing.get(&graded.name);
     graded.notes.extend(decided.map(|(timing, reason)| describe_timing(*timing, reason)));
     let origin = graded.origin.as_ref();
     let decided = decided.map(|(timing, _)| *timing);
-    let times = Times::of(origin, rule, zone, decided);
+    let Days { assumed: days, times, .. } = *days;
     let [lateness, without_grace] = [times, times.without_grace()]
         .map(|times| times.lateness(zone, decided, origin.and_then(|origin| origin.late)));
     let extension = times.due.filter(|_| times.is_extended).map(late::format_time);

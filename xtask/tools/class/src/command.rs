@@ -156,6 +156,7 @@ fn read_for_run(
     } else if args.resume && rule.is_some() {
         worksheet::check_no_time_is_lost(claim.earlier(), &share)?;
     }
+    share.iter_mut().for_each(|submission| claim.add_doubts(submission));
     claim.add_from_other_shares(moved);
     Ok(share)
 }

@@ -17,7 +17,7 @@ pub struct Doubt {
 }
 
 /// What a [`Doubt`] leaves open.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum About {
     /// When it was handed in.
@@ -33,6 +33,8 @@ pub enum About {
     Owner,
     /// What the exercises would earn whose files were refused.
     RefusedFiles,
+    /// Whether this exercise still counts. It has earned points in an earlier submission, and this one lacks it.
+    LeftOut(String),
 }
 
 impl Doubt {

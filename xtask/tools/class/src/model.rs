@@ -5,6 +5,7 @@ use report::{ChapterResult, CheckResult, ExerciseResult};
 use serde::{Deserialize, Serialize};
 
 pub use crate::assignment::UpTo;
+use crate::assignment::Visibility;
 use crate::doubt::Doubt;
 use crate::plain;
 
@@ -22,6 +23,9 @@ pub const SCHEMA: &str = "faultlines/grade/v1";
 /// What a learner is told where hidden seeds count.
 pub const HIDDEN_SEEDS_COUNT: &str = "These are the results with the usual schedules. For the grade, each check has to hold with \
      other schedules as well, which are not shown here.";
+
+/// What stands in place of the story of a hidden seed.
+const STORY_IS_HIDDEN: &str = "Your instructor can show you the run in which this happened.";
 
 /// The prefix of the reason, in the note of an exercise that was not graded.
 pub const NOT_GRADED: &str = "not graded: ";
@@ -324,16 +328,23 @@ impl Graded {
         }))
     }
 
-    /// What the student may see once marks are final: the real points, and the stories of hidden seeds too. It has no
-    /// path of the grading machine. It has no replay token of a hidden seed, because a token contains its seed. It also
-    /// leaves out what the code printed with a hidden seed, which could be every random number that it was given.
-    pub fn for_handout(&self) -> Graded {
+    /// What the student may see once marks are final: the real points, and no path of the grading machine.
+    ///
+    /// A story shows the schedule of its seed, and the code can put its random numbers into any message. So the stories of
+    /// hidden seeds are left out, unless `hidden` lets students see them. Even then they have no replay token, which
+    /// contains the seed, and nothing that the code printed.
+    pub fn for_handout(&self, hidden: Visibility) -> Graded {
         fn checks(chapters: &mut [ChapterResult]) -> impl Iterator<Item = &mut CheckResult> {
             chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises).flat_map(|exercise| &mut exercise.checks)
         }
         let mut view = self.clone();
         checks(&mut view.chapters).for_each(|check| check.page = None);
         for check in view.hidden.iter_mut().flat_map(|hidden| checks(&mut hidden.chapters)) {
+            if hidden == Visibility::Hidden {
+                let message = if check.holds() { "" } else { STORY_IS_HIDDEN };
+                *check = CheckResult::new(&check.name, check.status, message);
+                continue;
+            }
             (check.page, check.replay, check.printed) = (None, None, String::new());
             let spans = check.counterexample.iter_mut().flat_map(|story| story.diagram.lines.iter_mut().flatten());
             // Without a token there is no replay to point to.
@@ -348,7 +359,7 @@ impl Graded {
     /// A check that fails only with a hidden seed looks here like one that holds, even in the total. A total below the
     /// sum of the visible points would reveal the failure.
     pub fn for_learner(&self) -> Graded {
-        let mut view = self.for_handout();
+        let mut view = self.for_handout(Visibility::Hidden);
         if view.hidden.is_empty() {
             return view;
         }

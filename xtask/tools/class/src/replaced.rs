@@ -12,6 +12,7 @@ use crate::overrides::{self, Overrides};
 use crate::plain;
 use crate::store::{self, Replacement, Unreported};
 use crate::withhold;
+use crate::work::{CompleteSubmission, Source};
 
 /// Makes final marks from results, as the reports do.
 pub(crate) struct Marking<'m> {
@@ -77,8 +78,8 @@ fn describe(
         let change = Change { replacement, before, after: graded(&replacement.new, after) };
         lines.push(format!("note: {}", change.describe(is_waiting(&replacement.new, after))));
         // Overrides also give a score to a submission that can't be read, but not to one that is still to be graded.
-        if merged.class.iter().any(|complete| complete.name == replacement.new) {
-            entries.extend(change.overrides());
+        if let Some(complete) = merged.class.iter().find(|complete| complete.name == replacement.new) {
+            entries.extend(change.overrides(complete));
         }
         has_penalty |= change.marks().any(|(_, new)| new.late.is_some());
     }
@@ -147,9 +148,11 @@ impl Change<'_> {
     }
 
     /// The entries that give back the points which the checks gave before, where the instructor has not decided yet.
-    fn overrides(&self) -> Vec<String> {
+    fn overrides(&self, new: &CompleteSubmission) -> Vec<String> {
+        let has_code =
+            |id: &str| new.parts.iter().any(|part| part.exercise == id && matches!(part.source, Source::Text(_)));
         let is_lost = |old: &&Mark| {
-            let Some(after) = self.after else { return old.points_of_checks() > 0.0 };
+            let Some(after) = self.after else { return old.points_of_checks() > 0.0 && !has_code(&old.exercise) };
             let new = after.marks.iter().find(|new| new.exercise == old.exercise && new.max_score == old.max_score);
             new.is_some_and(|new| new.overridden.is_none() && old.points_of_checks() > new.points_of_checks())
         };

@@ -131,13 +131,15 @@ fn out_of_time(complete: &CompleteSubmission, overrides: &Overrides) -> Vec<Ques
 /// The question that a doubt raises, unless it is decided. Those about time are part of [`late_question`].
 fn question(graded: &Graded, doubt: &Doubt, marking: Marking<'_>) -> Option<Question> {
     let overrides = marking.overrides;
-    let remedy = match doubt.about {
+    let remedy = match &doubt.about {
         _ if overrides.counts(&graded.name).is_some() => return None,
         About::Time { .. } => return None,
         About::Draft if overrides.class.drafts_count.is_some() => return None,
         About::Draft => Remedy::Draft,
         About::Owner => Remedy::Counts,
-        About::RefusedFiles if marking.is_for_the_student => return None,
+        About::RefusedFiles | About::LeftOut(_) if marking.is_for_the_student => return None,
+        About::LeftOut(exercise) if graded.mark(exercise)?.overridden.is_some() => return None,
+        About::LeftOut(exercise) => Remedy::EarlierPoints(exercise.clone()),
         About::RefusedFiles => {
             let mut open = graded.marks.iter().filter(|mark| mark.overridden.is_none());
             Remedy::Points(open.find(|mark| graded.is_ungraded(&mark.exercise))?.exercise.clone())
@@ -148,7 +150,8 @@ fn question(graded: &Graded, doubt: &Doubt, marking: Marking<'_>) -> Option<Ques
 
 /// The question how late a submission is, with its lowest and highest score, if those differ.
 fn late_question(graded: &Graded, rule: &LateRule, overrides: &Overrides) -> Option<(Question, (f64, f64))> {
-    let days = Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name));
+    let days =
+        Days::of(graded.origin.as_ref(), &graded.doubts, rule, overrides.timing_of(&graded.name), overrides.class);
     let unclear = days.unclear(rule)?;
     let [lowest, highest] = [days.most, days.fewest].map(|days| graded.score_with_penalty(rule.percent(days)));
     let question = Question { why: unclear.to_string(), remedy: Remedy::Days(unclear.clone(), days.assumed) };
@@ -162,7 +165,7 @@ fn late_question(graded: &Graded, rule: &LateRule, overrides: &Overrides) -> Opt
 pub(crate) fn check_before_grading(share: &[Submission], marking: Marking<'_>) -> Result<(), Failure> {
     let Some(rule) = marking.rule else { return Ok(()) };
     let lack = |one: &Submission, decided| {
-        let days = Days::of(one.origin.as_ref(), &Note::doubts(&one.notes), rule, decided);
+        let days = Days::of(one.origin.as_ref(), &Note::doubts(&one.notes), rule, decided, marking.overrides.class);
         days.unclear(rule).filter(|unclear| matches!(unclear, Unclear::NoTime(_) | Unclear::NoDeadline)).cloned()
     };
     let open = share.iter().find_map(|one| Some((one, lack(one, marking.overrides.timing_of(&one.name))?)));

@@ -5,6 +5,7 @@ mod a_class;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use class::assignment::Visibility;
 use class::model::{ClassReport, Override, Trust};
 use class::pages::{Audience, Page, SimilarSources, Site};
 use class::work::{Code, CompleteSubmission, Source, Verdict, VerdictRecord};
@@ -243,7 +244,8 @@ fn with_code(usual: Vec<ChapterResult>, hidden: Vec<Vec<ChapterResult>>, text: &
         CompleteSubmission { name: name.to_owned(), origin: None, notes: Vec::new(), parts }
     };
     let code = [whole("abe", "the code of another"), whole("ada", text)];
-    let pages = parsed(Site::new(&class, audience).with_code(&code).pages());
+    let pages =
+        parsed(Site::new(&class, audience).with_code(&code).with_visibility(Visibility::AfterPublished).pages());
     assert_sound(&pages);
     assert!(!pages["students/ada.html"].html().contains("the code of another"));
     pages
@@ -253,6 +255,22 @@ fn with_code(usual: Vec<ChapterResult>, hidden: Vec<Vec<ChapterResult>>, text: &
 fn marked(pages: &Pages, part: &str) -> Vec<String> {
     let lines = select(&pages["students/ada.html"], &format!("{part} li.pointed"));
     lines.into_iter().map(|line| format!("{} {}", line.attr("value").expect("it has a number"), text(line))).collect()
+}
+
+#[test]
+fn by_default_nothing_that_the_code_said_with_a_hidden_seed_is_handed_out() {
+    let leak = CheckResult::new("a_promise", CheckStatus::Panicked, "my random numbers are 5551 5552");
+    let usual = raft(vec![CheckResult::new("a_promise", CheckStatus::Holds, "")], "");
+    let hidden = vec![raft(vec![leak], ""), raft(vec![a_class::broken("a_promise")], "")];
+    let class = ClassReport::new(None, vec![a_class::graded("ada", usual, hidden)]);
+    let page = |audience| Site::new(&class, audience).student(&class.submissions[0]);
+    assert!(page(Audience::Instructor).contains("5551") && page(Audience::Instructor).contains("charged twice"));
+    let page = page(Audience::Learner);
+    assert!(!page.contains("5551") && !page.contains("charged twice"), "{page}");
+    assert!(
+        page.contains("failed with a hidden seed") && page.contains("Your instructor can show you the run"),
+        "{page}"
+    );
 }
 
 #[test]

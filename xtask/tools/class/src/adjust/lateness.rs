@@ -8,7 +8,7 @@ use crate::assignment::late::{IfUnclear, LateRule, Time, days_in, days_late};
 use crate::assignment::zone::Zone;
 use crate::doubt::{About, Doubt};
 use crate::model::{Origin, Platform};
-use crate::overrides::Timing;
+use crate::overrides::{ClassDecisions, Timing};
 
 /// Where the deadline is not known, a tag is doubted if it is more than this after its commit.
 const USUAL_DELAY_OF_A_TAG: TimeDelta = TimeDelta::hours(1);
@@ -17,7 +17,7 @@ const USUAL_DELAY_OF_A_TAG: TimeDelta = TimeDelta::hours(1);
 const CHANGE_OF_CLOCKS: TimeDelta = TimeDelta::hours(2);
 
 /// The numbers of days late that the evidence allows.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Days {
     /// With every time taken as it is written, or at its earliest. If the evidence is clear, this is the only number.
     pub assumed: u32,
@@ -26,6 +26,8 @@ pub(crate) struct Days {
     pub most: u32,
     /// Each cause of doubt, with the two ends of what it allows.
     causes: Vec<(Unclear, [u32; 2])>,
+    /// The times from which the days were counted.
+    pub(super) times: Times,
 }
 
 /// Why the days are not clear.
@@ -35,6 +37,8 @@ pub(crate) enum Unclear {
     NoDeadline,
     OnlyLate(Platform),
     ChangeOfClocks,
+    /// The platform has extensions, but its export does not show them.
+    UnknownExtension(Platform),
     /// The evidence is ambiguous or contradicts itself, as this text says.
     Evidence(String),
 }
@@ -48,24 +52,33 @@ impl fmt::Display for Unclear {
             Unclear::ChangeOfClocks => out.write_str(
                 "The days late depend on whether the clocks were changed after the deadline, and no time zone is named.",
             ),
+            Unclear::UnknownExtension(platform) => {
+                write!(out, "It is late, unless it has an extension on {}, which the export does not show.", platform.name())
+            }
             Unclear::Evidence(why) => out.write_str(why),
         }
     }
 }
 
 impl Days {
-    pub fn of(origin: Option<&Origin>, doubts: &[Doubt], rule: &LateRule, decided: Option<Timing>) -> Days {
+    pub fn of(
+        origin: Option<&Origin>,
+        doubts: &[Doubt],
+        rule: &LateRule,
+        decided: Option<Timing>,
+        class: ClassDecisions,
+    ) -> Days {
         let zone = rule.zone();
         let times = Times::of(origin, rule, zone.as_ref(), decided);
         let lateness = times.lateness(zone.as_ref(), decided, origin.and_then(|origin| origin.late));
         let assumed = lateness.days();
         if matches!(decided, Some(Timing::DaysLate(_))) {
-            return Days { assumed, fewest: assumed, most: assumed, causes: Vec::new() };
+            return Days { assumed, fewest: assumed, most: assumed, causes: Vec::new(), times };
         }
         let days_at = |time: Time| Some(days_between(zone.as_ref(), rule.less_grace(time), times.due?));
         let mut causes = Vec::new();
         for Doubt { about, why } in doubts {
-            let About::Time { earliest_s, latest_s } = *about else { continue };
+            let &About::Time { earliest_s, latest_s } = about else { continue };
             let days = |time_s: i64| days_at(DateTime::from_timestamp(time_s, 0)?.fixed_offset()).or(Some(assumed));
             let ends = [earliest_s.and_then(days).unwrap_or(0), latest_s.and_then(days).unwrap_or(u32::MAX)];
             causes.push((Unclear::Evidence(why.clone()), ends));
@@ -85,11 +98,16 @@ impl Days {
             _ => {}
         }
         causes.extend(origin.into_iter().flat_map(|origin| of_classroom_50(origin, times, assumed, days_at)));
+        // Only Gradescope's autograder is told each student's own deadline.
+        let is_export_of_gradescope = origin.is_some_and(|it| it.platform == Platform::Gradescope && it.due.is_none());
+        if is_export_of_gradescope && decided.is_none() && !class.extensions_are_listed {
+            causes.push((Unclear::UnknownExtension(Platform::Gradescope), [0, assumed]));
+        }
         let has_reading = (lateness != Lateness::NoTime).then_some(assumed);
         let all = || causes.iter().flat_map(|(_, ends)| *ends).chain(has_reading);
         let fewest = all().min().unwrap_or(assumed);
         let most = all().max().unwrap_or(assumed);
-        Days { assumed: assumed.clamp(fewest, most), fewest, most, causes }
+        Days { assumed: assumed.clamp(fewest, most), fewest, most, causes, times }
     }
 
     /// The first cause that leaves the penalty open.
@@ -172,7 +190,7 @@ pub(super) struct Times {
 
 impl Times {
     /// An extension in the overrides counts first. One on the platform only ever makes the deadline later.
-    pub fn of(origin: Option<&Origin>, rule: &LateRule, zone: Option<&Zone>, decided: Option<Timing>) -> Times {
+    fn of(origin: Option<&Origin>, rule: &LateRule, zone: Option<&Zone>, decided: Option<Timing>) -> Times {
         let time = |field: fn(&Origin) -> &Option<String>| DateTime::parse_from_rfc3339(field(origin?).as_ref()?).ok();
         let usual = rule.due().or_else(|| time(|origin| &origin.due));
         let (due, is_extended) = match (decided, time(|origin| &origin.extended_to)) {

@@ -41,6 +41,7 @@ fn overrides(raft: Option<f64>, timing: Option<Timing>) -> Overrides {
     Overrides {
         marks: raft.map(mark).into_iter().collect(),
         timing: timing.into_iter().collect(),
+        class: crate::overrides::ClassDecisions { extensions_are_listed: true, ..Default::default() },
         ..Overrides::default()
     }
 }

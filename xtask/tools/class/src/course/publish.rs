@@ -22,7 +22,7 @@ use crate::formats::classroom50::{self, RunnerEnvironment};
 use crate::formats::github::{self, Token};
 use crate::formats::gradebook::{self, Worksheet};
 use crate::formats::{csv, feedback, gradescope, json, junit, plain, table};
-use crate::model::{ClassReport, Graded};
+use crate::model::Graded;
 use crate::pages::{Audience, HANDOUT_LIST, OtherStudents, SimilarSources, Site};
 use crate::submissions::{short_list, shown};
 use crate::work::{CompleteSubmission, Source};
@@ -63,7 +63,7 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
         write_html(folder, published, similar.as_ref())?;
     }
     if let Some(folder) = &outputs.handout {
-        write_handout(folder, report, published.class, published.others)?;
+        write_handout(folder, published)?;
     }
     if outputs.json {
         print(&json::write(report));
@@ -155,13 +155,9 @@ fn write_pages(site: &Site, folder: &Path, others: &OtherStudents) -> Result<(),
 }
 
 /// Writes the pages for students.
-fn write_handout(
-    folder: &Path,
-    report: &ClassReport,
-    class: &[CompleteSubmission],
-    others: &OtherStudents,
-) -> Result<(), Failure> {
-    let site = Site::new(report, Audience::Learner).with_code(class);
+fn write_handout(folder: &Path, published: ReportData<'_>) -> Result<(), Failure> {
+    let ReportData { plan, class, report, others } = published;
+    let site = Site::new(report, Audience::Learner).with_code(class).with_visibility(plan.visibility);
     write_pages(&site, folder, others)?;
     if let Some(feedback) = feedback::write(report, |graded| site.student(graded)) {
         let path = folder.join(feedback::FILE);
@@ -274,11 +270,16 @@ mod tests {
     use crate::model::{Origin, Platform, Student};
     use similarity::{Alike, Pair, Share};
 
+    fn hand_out(folder: &Path, report: &crate::model::ClassReport) {
+        let published = ReportData { plan: &Default::default(), class: &[], report, others: &OtherStudents::Unknown };
+        write_handout(folder, published).expect("the folder is writable");
+    }
+
     #[test]
     fn what_is_handed_out_has_no_page_of_the_class() {
         let scratch = Scratch::new("handout");
         let report = fixture::class();
-        write_handout(&scratch.0, &report, &[], &OtherStudents::Unknown).expect("the folder is writable");
+        hand_out(&scratch.0, &report);
         let names = |folder: &Path| fs::read_dir(folder).expect("it is there").count();
         assert_eq!((names(&scratch.0), names(&scratch.0.join("students"))), (2, report.submissions.len()));
     }
@@ -302,7 +303,7 @@ mod tests {
             due: None,
             extended_to: None,
         });
-        write_handout(&scratch.0, &report, &[], &OtherStudents::Unknown).expect("the folder is writable");
+        hand_out(&scratch.0, &report);
         let mut list = ::csv::Reader::from_path(scratch.0.join(HANDOUT_LIST)).expect("there is a list");
         assert_eq!(list.headers().expect("it has some"), vec!["submission", "student", "id", "email", "page"]);
         let rows: Vec<_> = list.records().map(|row| row.expect("rows are even")).collect();

@@ -60,15 +60,15 @@ pub fn write(
     GradeBook { text: for_spreadsheets(rows), notes }
 }
 
-/// What only the instructor can know about the late penalties of these students.
+/// Canvas and Moodle can take a penalty of their own, and no export shows whether they do.
 fn about_penalties(students: &[(&Student, &Graded)], platform: Platform) -> Option<String> {
     let late = students.iter().filter(|(_, graded)| graded.marks.iter().any(|mark| mark.late.is_some()));
     let names = short_list(late.map(|(student, _)| plain::line(&student.name)));
-    let advice = match platform {
-        Platform::Canvas | Platform::Moodle => "Turn off the platform's own penalty, or they lose points twice",
-        _ => "The export shows no extensions, so any that you gave on the platform must be in overrides.toml",
-    };
-    (!names.is_empty()).then(|| format!("A late penalty is included for {names}. {advice}."))
+    (matches!(platform, Platform::Canvas | Platform::Moodle) && !names.is_empty()).then(|| {
+        format!(
+            "A late penalty is included for {names}. Turn off the platform's own penalty, or they lose points twice."
+        )
+    })
 }
 
 /// The submissions for which the `worksheet` has another grade that did not come from these results. `record` is the

@@ -52,7 +52,8 @@ struct Test {
 /// The results of a submission as `results.json`. `hidden` says when students see the results of hidden seeds.
 pub fn write(graded: &Graded, hidden: Visibility) -> String {
     let view = graded.for_learner();
-    let graded = &graded.for_handout();
+    // Gradescope itself hides the tests of hidden seeds, and shows them to the instructor.
+    let graded = &graded.for_handout(Visibility::Visible);
     let mut tests = Vec::new();
     for (shown, real) in scored(&view).iter().zip(scored(graded)) {
         if real.name == MARK {

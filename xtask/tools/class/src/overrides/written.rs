@@ -22,6 +22,9 @@ pub struct ClassDecisions {
     pub drafts_count: Option<bool>,
     /// Whether scores replace the grades that were given in Moodle.
     pub replace_grades: Option<bool>,
+    /// Whether this file has every extension that was given on a platform whose export shows none.
+    #[serde(default)]
+    pub extensions_are_listed: bool,
 }
 
 /// What was decided about how late a submission is.

@@ -27,6 +27,7 @@ pub(crate) use self::folder::pages_in;
 pub use self::folder::{OtherStudents, StalePages};
 use gradebook::names::Names;
 
+use crate::assignment::Visibility;
 use crate::formats::csv::escape_formula;
 use crate::model::{ClassReport, Graded};
 use crate::roster::member_name;
@@ -68,6 +69,8 @@ pub struct SimilarSources<'a> {
 pub struct Site<'a> {
     report: &'a ClassReport,
     audience: Audience,
+    /// Whether learners see the stories of hidden seeds.
+    hidden: Visibility,
     similar_sources: Option<SimilarSources<'a>>,
     /// What was graded, for the code on the pages.
     class: BTreeMap<String, &'a CompleteSubmission>,
@@ -80,7 +83,7 @@ impl<'a> Site<'a> {
     pub fn new(report: &'a ClassReport, audience: Audience) -> Self {
         let mut names = Names::default();
         let files = report.submissions.iter().map(|submission| names.give(&submission.name)).collect();
-        Site { report, audience, similar_sources: None, class: BTreeMap::new(), files }
+        Site { report, audience, hidden: Visibility::Hidden, similar_sources: None, class: BTreeMap::new(), files }
     }
 
     /// Shows on the page of each submission the code that was graded.
@@ -90,6 +93,11 @@ impl<'a> Site<'a> {
                 origin.students.iter().map(move |student| (member_name(&whole.name, origin, student), whole))
             });
         Site { class: members.chain(class.iter().map(|whole| (whole.name.clone(), whole))).collect(), ..self }
+    }
+
+    /// Lets learners see the stories of hidden seeds, unless `hidden` says that they never do.
+    pub fn with_visibility(self, hidden: Visibility) -> Self {
+        Site { hidden, ..self }
     }
 
     /// Adds the pages about similar submissions. A learner sees none of them.
@@ -124,7 +132,7 @@ impl<'a> Site<'a> {
         let parts = self.class.get(graded.name.as_str()).map_or(&[][..], |whole| &whole.parts);
         match self.audience {
             Audience::Instructor => student::page(graded, parts, self.title(), self.audience),
-            Audience::Learner => student::page(&graded.for_handout(), parts, self.title(), self.audience),
+            Audience::Learner => student::page(&graded.for_handout(self.hidden), parts, self.title(), self.audience),
         }
     }
 

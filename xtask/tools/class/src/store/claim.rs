@@ -15,7 +15,7 @@ use super::load::{self, Results, read_part};
 use super::replaced::{self, Unreported};
 use super::{BUNDLE, Bundle, EARLIER, EXPORTED, HEADER, Header, LOCK, NOT_GRADED, OVERRIDES, PARTS, Store, part_path};
 use crate::run::VerdictSink;
-use crate::work::Submission;
+use crate::work::{Note, Submission};
 
 /// How much of the lock file is read. It holds the id of a process.
 const HOLDER_BYTES: u64 = 32;
@@ -134,6 +134,16 @@ impl LockedFolder {
                  was changed. Name the submissions of the whole class, or give this run a folder of its own with --out DIR.",
                 self.folder.display()
             ))),
+        }
+    }
+
+    /// Adds to a submission what the results that are resumed leave open about it.
+    pub(crate) fn add_doubts(&self, submission: &mut Submission) {
+        if self.resume
+            && let Some(earlier) = &self.earlier
+        {
+            let doubts = replaced::left_out(earlier, submission);
+            submission.notes.extend(doubts.into_iter().map(Note::Doubt));
         }
     }
 

@@ -12,8 +12,9 @@ use serde::{Deserialize, Serialize};
 use super::absent::{are_other_people, have_a_student_in_common};
 use super::load::{self, Results};
 use super::{EARLIER, Entry, disk};
+use crate::doubt::{About, Doubt};
 use crate::model::Origin;
-use crate::work::{Source, Submission};
+use crate::work::{Note, Source, Submission, VerdictRecord};
 
 const FILE: &str = "replaced.json";
 
@@ -53,6 +54,28 @@ pub(super) fn find(earlier: &Results, given: &[&Submission]) -> Vec<Replacement>
         }
     }
     replacements
+}
+
+/// A doubt for each exercise that `new` lacks, although its predecessor in the `earlier` results has earned points with it.
+/// The student may have withdrawn it, or may think that one upload adds to the other.
+pub(super) fn left_out(earlier: &Results, new: &Submission) -> Vec<Doubt> {
+    let entry = Entry::of(new);
+    let predecessors = Vec::from_iter(earlier.header.submissions.iter().filter(|old| is_successor(old, &entry)));
+    let has_earned = |part: &VerdictRecord| {
+        predecessors.iter().any(|old| old.name == part.submission)
+            && part.verdict.results.iter().flat_map(|result| &result.checks).any(|check| check.holds())
+    };
+    let missing = new.answers.iter().filter(|answer| answer.source == Source::Missing);
+    let doubts = missing.map(|answer| {
+        let why = format!("It lacks {}, which has earned points in an earlier submission.", answer.exercise);
+        (&answer.exercise, Doubt { about: About::LeftOut(answer.exercise.clone()), why })
+    });
+    // The run that has raised a doubt has also replaced the verdict, so the next one has to take the doubt over.
+    let is_raised = |doubt: &Doubt| predecessors.iter().any(|old| Note::doubts(&old.notes).contains(doubt));
+    let is_open = |(exercise, doubt): &(&String, Doubt)| {
+        is_raised(doubt) || earlier.parts.iter().any(|part| part.exercise == **exercise && has_earned(part))
+    };
+    doubts.filter(is_open).map(|(_, doubt)| doubt).collect()
 }
 
 fn is_successor(old: &Entry, new: &Entry) -> bool {

@@ -29,6 +29,8 @@ pub(super) enum Remedy {
     Counts,
     /// The points of this exercise.
     Points(String),
+    /// Whether this exercise keeps the points that an earlier submission has earned.
+    EarlierPoints(String),
     ReplaceGrade,
 }
 
@@ -48,6 +50,9 @@ impl Remedy {
                 format!("[[decision]]\nstudent = {student}\ncounts = true  # false leaves it without a score")
             }
             Remedy::Points(exercise) => overrides::template(name, exercise, 0.0),
+            Remedy::EarlierPoints(exercise) => format!(
+                "[[decision]]\nstudent = {student}\ncounts = true  # gives {exercise} no points; an [[override]] gives it some"
+            ),
             Remedy::ReplaceGrade => format!(
                 "[[decision]]\nstudent = {student}\nreplace_grade = true  # or `counts = false`, to keep Moodle's grade"
             ),
@@ -62,11 +67,15 @@ impl Remedy {
                  --resume --time-factor 3. To give it points yourself, write an override."
                     .to_owned(),
             ],
+            Remedy::Days(Unclear::UnknownExtension(_), _) => vec![format!(
+                "Write an [[extension]] into {FILE} for each that you have given on the platform, if any. Then add a table \
+                 [class] to that file, with: extensions_are_listed = true"
+            )],
             Remedy::Days(unclear, _) => missing_input(unclear).into_iter().chain([ASSUME]).map(str::to_owned).collect(),
             Remedy::Draft => {
                 vec![format!("To decide for all drafts, add a table [class] to {FILE}, with: drafts_count = true (or false)")]
             }
-            Remedy::Counts => Vec::new(),
+            Remedy::Counts | Remedy::EarlierPoints(_) => Vec::new(),
             Remedy::Points(_) => {
                 vec!["If you get a refused file again, run your `grade` command with --resume.".to_owned()]
             }

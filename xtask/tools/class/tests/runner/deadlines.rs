@@ -7,12 +7,13 @@ use serde_json::{Value, json};
 use testkit::Ran;
 
 use crate::command::Classroom;
-use crate::platforms::{NO_COMPILER, says};
+use crate::platforms::{ALL_EXTENSIONS_LISTED, NO_COMPILER, says};
 use crate::{AS_COMMAND, trial};
 
 pub fn trials() -> Vec<Trial> {
     vec![
         trial("a_deadline_without_seconds_is_at_second_0", without_seconds),
+        trial("late_work_in_gradescopes_export_has_no_score_until_the_extensions_are_listed", unknown_extensions),
         trial("a_day_of_25_hours_is_one_day_in_a_time_zone_and_in_doubt_without_one", change_of_clocks),
         trial("assignments_and_overrides_are_read_as_windows_saves_them", encodings),
         trial("an_assignment_beyond_its_limit_gets_a_short_refusal", too_large),
@@ -39,6 +40,7 @@ fn export(late: &str, created_at: &str) -> Classroom {
     classroom.write("export/submission_1/lamport_clock.rs", RIGHT);
     let metadata = format!("submission_1:\n  :submitters:\n  - :name: Zoë\n  :created_at: {created_at}\n");
     classroom.write("export/submission_metadata.yml", &metadata);
+    classroom.write("results/overrides.toml", ALL_EXTENSIONS_LISTED);
     classroom
 }
 
@@ -78,6 +80,21 @@ fn without_seconds() {
     }
 }
 
+fn unknown_extensions() {
+    let due = "due = 2026-11-20T23:59:59Z";
+    let on_time = export(due, "2026-11-20 10:00:00 Z");
+    on_time.write("results/overrides.toml", "");
+    assert_eq!(graded(&on_time, CLASS).0, 7.0);
+    let late = export(due, "2026-11-22 10:00:00 Z");
+    late.write("results/overrides.toml", "");
+    says(&run(&late, CLASS).exits(1).stderr, &["5.6 to 7 points", "extensions_are_listed = true"]);
+    let extension = "[[extension]]\nstudent = 'Zoë'\nuntil = 2026-11-21T23:59:59Z\nreason = 'Ill.'\n";
+    for (decision, score) in [(ALL_EXTENSIONS_LISTED, 5.6), (extension, 6.3)] {
+        late.write("results/overrides.toml", decision);
+        assert_eq!(graded(&late, "merge results --json").0, score);
+    }
+}
+
 fn change_of_clocks() {
     let due = "due = 2026-10-31T20:00:00-04:00";
     let classroom = export(due, "2026-11-01 19:30:00.000000000 -05:00");
@@ -103,7 +120,7 @@ fn encodings() {
         save("hw.toml", &format!("title = \"Übung 3\"\n{}", homework("due = 2026-11-20T23:59:59+01:00")));
         assert!(run(&classroom, &format!("{CLASS} {option}")).exits(0).stdout.contains("Übung 3"));
         let extra = "[[override]]\nstudent = 'Zoë'\nexercise = 'lamport_clock'\nextra_credit = 3\nreason = 'Schön.'\n";
-        save("results/overrides.toml", extra);
+        save("results/overrides.toml", &format!("{extra}{ALL_EXTENSIONS_LISTED}"));
         let (score, notes, _) = graded(&classroom, &format!("merge results --json {option}"));
         assert!(score == 9.0 && notes.contains("Schön."), "{score} {notes}");
     }

@@ -29,7 +29,7 @@ fn classroom(overrides: &str) -> Classroom {
     classroom.write("export/submission_metadata.yml", groups.concat());
     let late = "[late]\ndue = 2026-11-20T23:59:59Z\npercent_per_day = 10\n";
     classroom.write("homework-3.toml", &(read(&classroom, "homework-3.toml") + late));
-    classroom.write("results/overrides.toml", overrides);
+    classroom.write("results/overrides.toml", overrides.to_owned() + platforms::ALL_EXTENSIONS_LISTED);
     classroom
 }
 

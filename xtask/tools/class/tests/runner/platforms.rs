@@ -70,6 +70,9 @@ pub fn classroom(files: &[(&str, &[u8])]) -> Classroom {
     classroom
 }
 
+/// What an instructor writes into `overrides.toml` so that late work from Gradescope gets its penalty.
+pub const ALL_EXTENSIONS_LISTED: &str = "\n[class]\nextensions_are_listed = true\n";
+
 pub fn run(classroom: &Classroom, line: &str) -> Ran {
     let ran =
         Ran::from(classroom.command(&format!("{line} --out results")).env(AS_COMMAND, NO_COMPILER).output().unwrap());

@@ -5,12 +5,13 @@ use std::fs;
 use libtest_mimic::Trial;
 
 use crate::command::Classroom;
-use crate::platforms::{self, says};
+use crate::doubts::attempt;
+use crate::platforms::{ALL_EXTENSIONS_LISTED, says};
 use crate::trial;
 
 pub fn trials() -> Vec<Trial> {
     vec![
-        trial("a_late_upload_is_named_with_its_points_and_the_advice_gives_them_back", late_upload),
+        trial("an_upload_that_lacks_an_earlier_exercise_has_no_score_until_that_is_decided", late_upload),
         trial("the_same_code_at_a_later_time_is_a_replacement", same_code),
         trial("a_student_who_hands_in_again_with_a_partner_is_named", partner),
         trial("a_replacement_is_named_without_resume_and_without_a_header", other_paths),
@@ -24,30 +25,47 @@ const HOMEWORK: &str = "[[exercise]]\nid = 'lamport_clock'\npoints = 10\n[[exerc
     [late]\ndue = 2026-11-20T23:59:59Z\npercent_per_day = 10\n";
 
 /// Grades an export in which these students hand in one right exercise on this day. Returns the score and the notes.
-fn hand_in(classroom: &Classroom, students: &[&str], exercise: &str, day: u32) -> (f64, String) {
+fn hand_in(classroom: &Classroom, students: &[&str], exercise: &str, day: u32) -> (Option<f64>, String) {
     let export = format!("export{day}");
     classroom.write("hw.toml", HOMEWORK);
+    if !classroom.path("results/overrides.toml").exists() {
+        decide(classroom, "");
+    }
     classroom.write(format!("{export}/submission_1/{exercise}.rs"), "fn right() {}");
     let submitter = |name: &&str| format!("  - :name: {name}\n    :sid: id{name}\n");
     let submitters: String = students.iter().map(submitter).collect();
     let metadata = format!("submission_1:\n  :submitters:\n{submitters}  :created_at: 2026-11-{day} 10:00:00.0 Z\n");
     classroom.write(format!("{export}/submission_metadata.yml"), &metadata);
-    let ran = platforms::run(classroom, &format!("{export} --assignment hw.toml --resume --json"));
+    let ran = attempt(classroom, &format!("{export} --assignment hw.toml --resume --json --out results"));
     let report: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
-    (report["submissions"][0]["score"].as_f64().unwrap(), ran.stderr)
+    let score = report["submissions"][0]["score"].as_f64();
+    assert_eq!(ran.status, Some(i32::from(score.is_none())), "{}", ran.stderr);
+    (score, ran.stderr)
+}
+
+fn decide(classroom: &Classroom, entries: &str) {
+    classroom.write("results/overrides.toml", format!("{entries}{ALL_EXTENSIONS_LISTED}"));
 }
 
 fn late_upload() {
     let classroom = Classroom::new(0);
-    assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, 10.0);
-    let (_, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
-    says(&said, &["of Eli is replaced: 10 of 30 points before, 16 of 30 points now. lamport_clock goes from 10 to 0."]);
-    let entry = &said[said.find("[[override]]").unwrap()..said.find("reason = ").unwrap()];
-    classroom.write("results/overrides.toml", format!("{entry}reason = 'It was on time.'"));
+    assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, Some(10.0));
+    hand_in(&classroom, &["Eli"], "vector_clock", 22);
     let (score, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
-    assert!(score == 24.0 && !said.contains("replaced"), "{score}: {said}");
+    assert_eq!(score, None, "the doubt outlives the run that has raised it");
+    says(
+        &said,
+        &["of Eli is replaced: 10 of 30 points before, no score yet.", "It lacks lamport_clock", "counts = true"],
+    );
+    let entry = &said[said.find("[[override]]").unwrap()..said.find("reason = ").unwrap()];
+    decide(&classroom, &format!("{entry}reason = 'It was on time.'"));
+    let (score, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
+    assert!(score == Some(24.0) && said.contains("10 of 30 points before, 24 of 30 points now"), "{score:?}: {said}");
+    decide(&classroom, "[[decision]]\nstudent = 'Eli'\ncounts = true");
+    let (score, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
+    assert!(score == Some(16.0) && !said.contains("replaced"), "{score:?}: {said}");
     assert_eq!(fs::read_dir(classroom.path("results/earlier")).unwrap().count(), 1);
-    assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, 10.0);
+    assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, Some(10.0));
 }
 
 fn same_code() {
@@ -61,7 +79,10 @@ fn partner() {
     let classroom = Classroom::new(0);
     hand_in(&classroom, &["Eli"], "lamport_clock", 19);
     let (_, said) = hand_in(&classroom, &["Eli", "Jo"], "vector_clock", 20);
-    says(&said, &["of Eli is replaced by that of Eli & Jo: 10 of 30 points before, 20 of 30 points now."]);
+    says(
+        &said,
+        &["of Eli is replaced by that of Eli & Jo: 10 of 30 points before, no score yet.", "It lacks lamport_clock"],
+    );
 }
 
 /// A class that was graded with these options, after which bob has handed in another exercise in place of his first.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use report::Text;
 use report::token::Lowered;
 use sim::crash_point::CrashPoint;
-use sim::{EventId, Lane, Seed, Trace};
+use sim::{EventId, Lane, NodeId, Seed, Trace};
 
 use crate::plan::Plan;
 
@@ -187,6 +187,8 @@ pub struct Violation {
     /// Earlier events that are needed to understand the violation: the answer that this answer contradicts, or the
     /// write that was lost.
     pub because: Box<[EventId]>,
+    /// The nodes that the sentence names, so that the story shows them. The first is the one that it blames.
+    pub nodes: Box<[NodeId]>,
     /// The clients' operations, drawn as time intervals, if the violation is about them.
     pub intervals: Option<Box<Intervals>>,
     /// A remark to add to the trace, if no event shows the violation.
@@ -299,6 +301,18 @@ impl Violation {
     /// Draws only a few rows before the remark. That suits a total, such as the size of a disk: no event explains it.
     pub fn with_brief_diagram(mut self) -> Self {
         self.remark.iter_mut().for_each(|remark| remark.is_brief = true);
+        self
+    }
+
+    /// Adds nodes that the sentence names, in the order in which it does.
+    pub fn about(mut self, nodes: impl IntoIterator<Item = NodeId>) -> Self {
+        let mut all = self.nodes.into_vec();
+        for node in nodes {
+            if !all.contains(&node) {
+                all.push(node);
+            }
+        }
+        self.nodes = all.into();
         self
     }
 

@@ -11,6 +11,7 @@
 /// #     pub fn remote() -> harness::exercise::Exercise { unimplemented!() }
 /// #     pub fn serve<B>() -> Box<dyn harness::serve::Service> { unimplemented!() }
 /// # }
+/// # pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles { titles: &[], about_crashes: &[] };
 /// harness::chapter! { $crate;
 ///     "walls": walls::<Bricklayer>;
 /// }
@@ -30,7 +31,7 @@
 /// - `grade!(package)`: the `main` of a test target that grades every module of `package` whose feature is on.
 ///
 /// There is also a function `remotes`. It returns the exercises as a judge plays them, with the learner's code in other
-/// processes.
+/// processes. Every exercise gets the chapter's [`TITLES`](crate::exercise::ChapterTitles).
 #[macro_export]
 macro_rules! chapter {
     ($d:tt $krate:tt; $($feature:tt: $id:ident::<$($type:ident),+>;)*) => {
@@ -39,7 +40,7 @@ macro_rules! chapter {
         macro_rules! exercise {
             $(($id, $d($d module:ident)::+) => {{
                 $($crate::show_memory_of!($d($d module)::+::$type);)+
-                $d $krate::$id::exercise::<$($d($d module)::+::$type),+>()
+                $d $krate::$id::exercise::<$($d($d module)::+::$type),+>().with_titles($d $krate::TITLES)
             }};)*
             ($d id:ident, $d($d module:ident)::+) => {
                 compile_error!(concat!("this chapter has no exercise `", stringify!($d id), "`"))
@@ -48,7 +49,7 @@ macro_rules! chapter {
 
         /// The exercises of this chapter, with the learner's code in separate processes.
         pub fn remotes() -> ::std::vec::Vec<$crate::grade::Named> {
-            ::std::vec::Vec::from([$(#[cfg(feature = $feature)] ($feature, $id::remote as fn() -> _),)*])
+            ::std::vec::Vec::from([$(#[cfg(feature = $feature)] ($feature, (|| $id::remote().with_titles(TITLES)) as fn() -> _),)*])
         }
 
         /// The function that makes a worker's service, with the learner's code in the module given.
@@ -78,7 +79,7 @@ macro_rules! chapter {
                             if $crate::isolation::is_listed(option_env!("FAULTLINES_ISOLATED"), $feature) {
                                 (|| {
                                     let serve = $d $krate::serve!($id, $d package::$id);
-                                    $crate::isolation::isolate($feature, $d $krate::$id::remote, serve)
+                                    $crate::isolation::isolate($feature, $d $krate::$id::remote, serve).with_titles($d $krate::TITLES)
                                 }) as fn() -> _
                             } else {
                                 (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _

@@ -7,11 +7,12 @@
 mod found_runs;
 mod kept_plays;
 mod retell;
+mod spelling;
 
 use explore::{Evidence, Finding, Options, RunId, RunProgress, SearchResult, Token, TokenError};
 use report::coverage::Searched;
 use report::probe::Probe;
-use report::{CheckResult, CheckStatus};
+use report::{CheckResult, CheckStatus, NoteKind, Reason};
 use sim::{EventId, inspect};
 
 pub(crate) use found_runs::FoundRuns;
@@ -204,13 +205,13 @@ impl BoundPromise {
         let old_token = exercise.old_token_words();
         if let Some(finding) = self.failure_by_numbers(token, on_progress) {
             let note = format!("{old_token}. This is the run that its seed and its numbers name in this version.");
-            return CheckRun { note: Some(note), ..CheckRun::of((finding, 1)) };
+            return CheckRun { note: Some(NoteKind::OldToken.says(note)), ..CheckRun::of((finding, 1)) };
         }
         let seed = if let RunId::Drawn { seed, .. } = token.schedule { seed } else { report::DEFAULT_SEED };
         let note = format!(
             "{old_token}, and its run can't be found for sure. Its whole check was run instead, with seed {seed}."
         );
-        CheckRun { note: Some(note), ..self.examine(exercise, Options { seed, ..Options::default() }, on_progress) }
+        CheckRun { note: Some(NoteKind::OldToken.says(note)), ..self.examine(exercise, Options { seed, ..Options::default() }, on_progress) }
     }
 
     /// Carries out a task.
@@ -220,25 +221,30 @@ impl BoundPromise {
         task: &CheckTask,
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> Result<CheckRun, TokenError> {
-        let finding = match task {
+        let token = match task {
             CheckTask::Examine(options) => return Ok(self.examine(exercise, *options, on_progress)),
-            CheckTask::Replay(token) => {
+            CheckTask::Replay(token) | CheckTask::Witness(token) | CheckTask::Recheck(token) => token,
+        };
+        let token = &exercise.resolve(token.clone());
+        let source = exercise.check(&token.check).unwrap_or(self);
+        let of_source = |finding| CheckRun { promise: Some(source.name), ..CheckRun::of((finding, 1)) };
+        match task {
+            CheckTask::Recheck(_) => found_runs::recheck(exercise, token, on_progress),
+            CheckTask::Witness(_) if source.runs.is_surely_kept(token) => Ok(of_source(Finding::Holds)),
+            // All versions in which a learner can save a token generate the same runs, so the digest is ignored.
+            CheckTask::Witness(_) => source.replay(exercise, &source.with_current_digest(token), on_progress).map(of_source),
+            _ => {
                 // A play may come with a note on how far it is judged.
                 let replayed = match play::is_play(token) {
                     true => play::replay(exercise, token, on_progress),
-                    false => self.replay(exercise, token, on_progress).map(|finding| CheckRun::of((finding, 1))),
+                    false => source.replay(exercise, token, on_progress).map(of_source),
                 };
-                return match replayed {
+                match replayed {
                     Err(TokenError::OtherVersion) => Ok(self.run_nearest(exercise, token, on_progress)),
                     replayed => replayed,
-                };
+                }
             }
-            CheckTask::Recheck(token) => return found_runs::recheck(exercise, token, on_progress),
-            CheckTask::Witness(token) if self.runs.is_surely_kept(token) => Finding::Holds,
-            // All versions in which a learner can save a token generate the same runs, so the digest is ignored.
-            CheckTask::Witness(token) => self.replay(exercise, &self.with_current_digest(token), on_progress)?,
-        };
-        Ok(CheckRun::of((finding, 1)))
+        }
     }
 
     /// Runs the check. `on_progress` is called at every step.
@@ -272,25 +278,28 @@ impl BoundPromise {
         let mut check_run = match self.execute(exercise, task, on_progress) {
             Ok(check_run) => check_run,
             Err(error) => {
-                let message = report::message::Undecided::TokenRefused(&error.to_string()).to_string();
-                let result = CheckResult::new(self.name, CheckStatus::Undecided, message);
-                return CheckReport { result, note: None };
+                let result = CheckResult::new(self.name, CheckStatus::Undecided, format!("token: {error}"));
+                return CheckReport { result: result.because(Reason::TokenRefused(error.to_string())), note: None };
             }
         };
         check_run.searches.drain(..).map(tell::Interim::Searched).for_each(&mut *on_interim);
         on_progress(RunProgress::Drawing);
-        if exercise.is_project()
-            && let Finding::NotDeterministic(failure) = &mut check_run.finding
+        if let Finding::Broken(_, failure) | Finding::Panicked(_, failure) | Finding::NotDeterministic(failure) =
+            &check_run.finding
         {
             let check = check_run.promise.unwrap_or(self.name).to_owned();
             let token = Token { exercise: exercise.id.to_owned(), check, schedule: failure.schedule.clone() };
-            check_run.difference = Some(tell::nondeterminism::explain(failure, &|| exercise.trace_of(&token)));
+            check_run.token = medium.width.and_then(|_| exercise.named_after(self.name, &token));
+            if exercise.is_project()
+                && let Finding::NotDeterministic(failure) = &mut check_run.finding
+            {
+                check_run.difference = Some(tell::nondeterminism::explain(failure, &|| exercise.trace_of(&token)));
+            }
         }
         let whole = matches!(task, CheckTask::Replay(_));
-        let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, medium };
+        let context = tell::Context { whole, ..tell::Context::of(exercise, medium) };
         let schedules = check_run.schedules;
         let note = check_run.note.take();
-        check_run.mentions = exercise.mentions();
         let reported = memory::with_room_to_draw(|| {
             let undrawn = CheckResult { schedules, ..tell::undrawn_result(self.name, &context, &check_run) };
             if undrawn.counterexample.is_some() {
@@ -306,7 +315,7 @@ impl BoundPromise {
             }
             tell::check_report(self.name, &context, check_run)
         });
-        let note = note.into_iter().chain(reported.note).reduce(|one, next| format!("{one} {next}"));
+        let note = note.into_iter().chain(reported.note).reduce(|one, next| report::Note { text: format!("{one} {next}"), ..one });
         CheckReport { result: CheckResult { schedules, ..reported.result }, note }
     }
 

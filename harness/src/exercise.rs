@@ -24,6 +24,7 @@ pub mod node_table;
 pub mod table;
 #[cfg(test)]
 mod tests;
+mod titles;
 mod triggered_runs;
 pub mod value_table;
 pub(crate) mod values;
@@ -34,3 +35,4 @@ pub use crate::promise::scenario::{Cases, Draw, Scenario, Usual};
 pub use crate::promise::world::World;
 pub use bound_promise::BoundPromise;
 pub use definition::{Exercise, Figure, Named};
+pub use titles::{ChapterTitles, Titles};

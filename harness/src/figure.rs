@@ -51,7 +51,7 @@ fn draw(exercise: &Exercise) -> Result<Chart, String> {
         (Some(drawn), _) => drawn,
         (None, panics) => Err(panics
             .first()
-            .map_or("your code panicked".to_owned(), |it| format!("your code panicked: {}", it.describe()))),
+            .map_or("your code panicked".to_owned(), |it| format!("your code panicked: {it}"))),
     }
 }
 

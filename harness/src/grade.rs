@@ -138,7 +138,7 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
                 let restart = || reporter.send(&Frame::Progress { schedules: 0, situations: 0 });
                 let failure = (&result, short.as_ref());
                 if let Some(note) = witnesses::false_story_note(&exercises, &request, failure, &restart) {
-                    reporter.send(&Frame::Note(note));
+                    reporter.send(&Frame::Note(note.into()));
                 }
             }
             run_plays(&reporter, name, &exercise, &request);
@@ -201,13 +201,14 @@ fn grade_check(
         };
         let reported = run(&request.task());
         let reported = request.found.after(reported, exercise, &mut run);
-        request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
+        request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note.into())))
     });
     let reported = reported.unwrap_or_else(|why| {
         reporter.send(&Frame::Fault(why));
         std::process::exit(1)
     });
     let failure = reported.result.replay.as_ref().map(|token| Token::from_str(token).expect("the token was made here"));
+    let failure = failure.map(|token| exercise.resolve(token));
     let may_be_short = request.wants_short_runs && exercise.has_short_runs(reported.result.status);
     let short = failure.as_ref().filter(|_| may_be_short).and_then(|token| {
         // The code under test may hang in a run that the check has not made.
@@ -216,13 +217,12 @@ fn grade_check(
     });
     let reported = match &short {
         Some(short) => {
-            let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole: false, medium };
-            let told = tell::with_short_story(reported.result, &context, short);
+            let told = tell::with_short_story(reported.result, &tell::Context::of(exercise, medium), short);
             CheckReport { note: reported.note.or(told.note), ..told }
         }
         None => reported,
     };
-    if let Some(token) = &request.replay {
+    if let Some(token) = &request.replay.clone().map(|token| exercise.resolve(token)) {
         if let Some(types) = &request.as_test {
             let play = short.as_ref().and_then(|short| quietly(|| play::token_of_short_run(exercise, token, short)));
             reporter.send(&Frame::Test(simulation::export::as_test(exercise, token, play.as_ref(), types)));
@@ -293,7 +293,7 @@ fn run_plays(reporter: &Reporter, name: &str, exercise: &Exercise, request: &Req
         start(PLAY);
         let failure = moves.token.as_ref().filter(|_| request.wants_short_runs && moves.moves.is_empty());
         let failure = failure.and_then(|token| Token::from_str(token).ok()).filter(|it| it.exercise == exercise.id);
-        let short = failure.map(|token| exercise.shortest_play(&token, &mut |_| {}).to_string());
+        let short = failure.map(|token| exercise.shortest_play(&exercise.resolve(token), &mut |_| {}).to_string());
         let moves = report::play::Request { token: short.or(moves.token.clone()), ..moves.clone() };
         let answer = play::answer(exercise, &moves, &mut || on_progress(RunProgress::Drawing));
         reporter.send(&Frame::Played(answer.map(Box::new)));
@@ -318,7 +318,7 @@ fn run_ungraded(reporter: &Reporter, name: &str, exercise: &Exercise, request: &
 
 /// Reports whether a story shows the first event at which its run differs from that of correct code, if that is asked.
 fn compare_with_origin(reporter: &Reporter, name: &str, mutant: &Exercise, exercises: &[Named], request: &Request) {
-    let Some(token) = &request.compare else { return };
+    let Some(token) = &request.compare.clone().map(|token| mutant.resolve(token)) else { return };
     let (_, origin) = exercises.iter().find(|(name, _)| *name == request.origin).expect("the origin is compiled too");
     reporter.send(&Frame::Started { exercise: name.to_owned(), check: FIRST_DIFFERENCE.to_owned() });
     let width = request.width.unwrap_or(report::DRAWING_WIDTH);

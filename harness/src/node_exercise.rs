@@ -14,6 +14,7 @@
 ///
 /// If liars send messages, add `wire: (A, B),` after `view`, with the two arguments of [`sim::Local::with_wire`].
 #[macro_export]
+#[expect(clippy::crate_in_macro_def, reason = "the titles are those of the chapter that calls the macro")]
 macro_rules! node_exercise {
     (
         workload: $workload:ty,
@@ -30,7 +31,7 @@ macro_rules! node_exercise {
 
         /// This many nodes in a simulated world, for a [test with faults](harness::simulation).
         pub fn sim<$first $(, $other)*>(nodes: usize) -> $crate::simulation::Sim<$workload, $first> where $($bounds)+ {
-            $crate::simulation::Sim::new(exercise::<$first $(, $other)*>(), nodes)
+            $crate::simulation::Sim::new(exercise::<$first $(, $other)*>().with_titles(crate::TITLES), nodes)
         }
 
         /// The exercise, with every node in its own process.

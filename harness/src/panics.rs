@@ -15,9 +15,7 @@ use std::sync::{Mutex, Once, PoisonError};
 
 use explore::{Evidence, Outcome, Trial};
 use report::CheckStatus;
-use report::message::{describe_panic, split_panic};
-use report::terminal::sanitize;
-use serde::{Deserialize, Serialize};
+pub use report::Panic;
 use sim::Trace;
 use sim::invariant::BrokenInvariant;
 use tokio::time::Instant;
@@ -33,66 +31,6 @@ thread_local! {
 fn time_panic() {
     if let Some(began) = BEGAN.take() {
         PANICKED_MS.set(u64::try_from(began.elapsed().as_millis()).ok());
-    }
-}
-
-/// A panic: its message and location.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Panic {
-    /// The panic's message.
-    pub message: String,
-    /// `file:line:column`.
-    pub place: String,
-}
-
-impl Panic {
-    /// The panic that is passed to a hook.
-    pub fn of(info: &PanicHookInfo<'_>) -> Self {
-        let panic = Panic::of_payload(info.payload());
-        Panic { place: info.location().map_or(panic.place, ToString::to_string), ..panic }
-    }
-
-    /// The panic with this payload. Only a hook learns the location.
-    fn of_payload(payload: &(dyn Any + Send)) -> Self {
-        let text = payload.downcast_ref::<String>().map(String::as_str);
-        let message = text.or_else(|| payload.downcast_ref::<&str>().copied());
-        Panic {
-            message: message.unwrap_or("a panic without a message").to_owned(),
-            place: "an unknown place".to_owned(),
-        }
-    }
-
-    /// Whether it comes from a `todo!()` or an `unimplemented!()`.
-    pub fn is_todo(&self) -> bool {
-        self.message.starts_with("not yet implemented") || self.message.starts_with("not implemented")
-    }
-
-    /// Truncates the message and the location to this many bytes each.
-    pub fn shorten(&mut self, bytes: usize) {
-        for text in [&mut self.message, &mut self.place] {
-            let end = (0..=bytes.min(text.len())).rev().find(|end| text.is_char_boundary(*end));
-            text.truncate(end.unwrap_or(0));
-        }
-    }
-
-    /// Whether the panic with this [description](Panic::describe) has the same location.
-    pub(crate) fn is_at_the_place_of(&self, description: &str) -> bool {
-        Panic::place_in(description) == sanitize(&self.place)
-    }
-
-    /// The location in a [description](Panic::describe).
-    pub(crate) fn place_in(description: &str) -> &str {
-        split_panic(description).map_or("", |(_, place)| place)
-    }
-
-    /// The message in a [description](Panic::describe).
-    pub(crate) fn message_in(description: &str) -> &str {
-        split_panic(description).map_or(description, |(message, _)| message)
-    }
-
-    /// The message and the location, for people. The text is safe to print on a terminal.
-    pub fn describe(&self) -> String {
-        describe_panic(&sanitize(&self.message), &sanitize(&self.place))
     }
 }
 
@@ -218,7 +156,7 @@ pub(crate) fn unless_given_up<T>(rule: impl FnOnce() -> T) -> Option<T> {
         Err(payload) if payload.is::<GivenUp>() => None,
         Err(payload) => panic::resume_unwind(payload),
     });
-    result.unwrap_or_else(|| panic!("a rule has panicked: {}", panics.last().map(Panic::describe).unwrap_or_default()))
+    result.unwrap_or_else(|| panic!("a rule has panicked: {}", panics.last().map(Panic::to_string).unwrap_or_default()))
 }
 
 /// The result of a rule in a play, or `None` if it panics. A player keeps to no scenario, and a rule may rely on
@@ -250,8 +188,7 @@ pub fn trial(work: &mut dyn FnMut() -> Trial) -> Trial {
     let (trial, panics) = watch(work);
     let outcome = match panics.first() {
         None => return trial.expect("what did not panic has returned"),
-        Some(panic) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
-        Some(panic) => Outcome::Panicked(panic.describe()),
+        Some(panic) => Outcome::of_panic(panic.clone()),
     };
     Trial { outcome, evidence: Evidence::default(), trace: Trace::default(), cost: 0 }
 }
@@ -335,8 +272,9 @@ mod tests {
 
     #[test]
     fn the_description_of_a_panic_has_no_escape_codes() {
-        let panic = Panic { message: "\u{1b}[31mred\u{1b}]".to_owned(), place: "\u{202e}a.rs:1:2\u{7}".to_owned() };
-        assert_eq!(panic.describe(), "`red` at \u{fffd}a.rs:1:2\u{fffd}");
+        let place = report::Place { file: "\u{202e}a.rs\u{7}".to_owned(), line: 1, column: 2 };
+        let panic = Panic { message: "\u{1b}[31mred\u{1b}]".to_owned(), place: Some(place) };
+        assert_eq!(panic.to_string(), "`red` at \u{fffd}a.rs\u{fffd}:1:2");
     }
 
     #[test]
@@ -355,7 +293,7 @@ mod tests {
         assert_eq!(result, None::<()>);
         assert_eq!(panics.len(), 1);
         assert_eq!(panics[0].message, "no luck");
-        assert!(panics[0].place.contains("panics.rs:"), "{}", panics[0].place);
+        assert!(panics[0].location().contains("panics.rs:"), "{}", panics[0]);
         assert!(!panics[0].is_todo());
     }
 

@@ -20,6 +20,8 @@ use crate::serve::Service;
 /// Everything needed to run an exercise as a real cluster. It is empty for an exercise without nodes.
 #[derive(Default)]
 pub struct RealRunSpec {
+    /// The titles of the promises.
+    pub titles: crate::exercise::Titles,
     /// Makes the client of a new cluster, with the given or the default number of nodes.
     pub client: Option<MakeClient>,
     /// The adapter for the Redis protocol, if the exercise is such a store.

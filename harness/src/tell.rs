@@ -8,14 +8,12 @@ use render::explain::plural;
 use render::page::{Report, Story};
 use report::coverage::Searched;
 use report::terminal::sanitize;
-use report::text::sentence;
-use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Screen};
+use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Note, Panic, Reason, Screen};
 use sim::{EventId, Kind, Lane, Tone, Trace};
 
 use self::drawings::Subject;
-use self::mentions::Source;
 use self::mentions::earlier_events;
-use crate::panics::Panic;
+use crate::exercise::{Exercise, Titles};
 use crate::short_run::ShortRun;
 use crate::short_run::other_breach::OtherBreach;
 use crate::short_run::script::Breach;
@@ -29,18 +27,24 @@ pub(crate) mod nondeterminism;
 mod panic;
 mod title;
 
-pub use mentions::first_node_named_in;
-
 /// Where a finding was made.
 pub struct Context<'a> {
     /// The chapter's id.
     pub chapter: &'static str,
     /// The exercise's id.
     pub exercise: &'static str,
+    /// The titles of its checks.
+    pub titles: Titles,
     /// Whether to show the whole diagram.
     pub whole: bool,
     /// How the story is presented.
     pub medium: Medium<'a>,
+}
+
+impl<'a> Context<'a> {
+    pub(crate) fn of(exercise: &Exercise, medium: Medium<'a>) -> Self {
+        Context { chapter: exercise.chapter, exercise: exercise.id, titles: exercise.titles, whole: false, medium }
+    }
 }
 
 /// How a story is presented. No verdict depends on it.
@@ -69,10 +73,11 @@ pub(crate) struct CheckRun {
     /// What each of those searches has left out.
     pub searches: Vec<Searched>,
     /// A note for the learner, if the run was not the one that was asked for.
-    pub note: Option<String>,
+    pub note: Option<Note>,
     /// How two runs of one schedule differed, if a simulation can tell. It replaces the usual causes.
     pub difference: Option<Violation>,
-    pub mentions: Source,
+    /// The token to show, if it is not spelled with the name of `promise`.
+    pub token: Option<Token>,
     pub other_breach: Option<OtherBreach>,
 }
 
@@ -86,7 +91,7 @@ impl CheckRun {
             searches: Vec::new(),
             note: None,
             difference: None,
-            mentions: Source::default(),
+            token: None,
             other_breach: None,
         }
     }
@@ -97,7 +102,7 @@ pub struct CheckReport {
     /// The result for the learner.
     pub result: CheckResult,
     /// A further note for the learner, such as why the story could not be kept.
-    pub note: Option<String>,
+    pub note: Option<Note>,
 }
 
 /// News about a check that is reported ahead of its result.
@@ -113,17 +118,17 @@ pub(crate) fn check_report(check: &str, context: &Context, check_run: CheckRun) 
     let result = undrawn_result(check, context, &check_run);
     let (violation, failure, panic) = match check_run.finding {
         Finding::NotDeterministic(failure) => (check_run.difference.unwrap_or_default(), failure, None),
-        Finding::Panicked(message, mut failure) => {
-            (Violation { focus: panic_in(&mut failure.trace), ..panic_violation(&message) }, failure, Some(message))
+        Finding::Panicked(panic, mut failure) => {
+            (Violation { focus: panic_in(&mut failure.trace), ..panic_violation(&panic) }, failure, Some(panic))
         }
         Finding::Broken(violation, failure) => (violation, failure, None),
         Finding::Holds | Finding::NotImplemented(_) | Finding::NoEvidence(_) => {
             return CheckReport { result, note: None };
         }
     };
-    let mut subject = Subject::of(&violation, &failure, check_run.mentions);
+    let mut subject = Subject::of(&violation, &failure);
     subject.breach = check_run.other_breach.as_ref();
-    with_drawings(result, context, &subject, panic.as_deref())
+    with_drawings(result, context, &subject, panic.as_ref())
 }
 
 /// A check's result without the drawings: its verdict, its message and its token.
@@ -131,11 +136,17 @@ pub(crate) fn undrawn_result(check: &str, context: &Context, check_run: &CheckRu
     let CheckRun { finding, schedules, promise, search_summary, .. } = check_run;
     let plain = |status, message: &str| CheckResult::new(check, status, message);
     let told = |result, violation: &Violation, failure: &Failure| {
-        let exercise = context.exercise.to_owned();
-        let token = Token { exercise, check: promise.unwrap_or(check).to_owned(), schedule: failure.schedule.clone() };
+        let judged = promise.unwrap_or(check);
+        let token = check_run.token.clone().unwrap_or_else(|| Token {
+            exercise: context.exercise.to_owned(),
+            check: judged.to_owned(),
+            schedule: failure.schedule.clone(),
+        });
+        let promise = context.medium.width.map(|_| violation.promise.unwrap_or(judged).to_owned());
         let example = Counterexample {
             schedule: failure.entries.clone(),
             entries_before: failure.entries_before,
+            screen: Screen { promise, ..Screen::default() },
             ..in_words(context, violation)
         };
         CheckResult { replay: Some(token.to_string()), counterexample: Some(example), ..result }
@@ -145,41 +156,43 @@ pub(crate) fn undrawn_result(check: &str, context: &Context, check_run: &CheckRu
         Finding::Holds => {
             plain(CheckStatus::Holds, &format!("{}, and {search_summary}", plural(*schedules, "schedule")))
         }
-        Finding::NotImplemented(message) => plain(CheckStatus::NotImplemented, message),
+        Finding::NotImplemented(todo) => {
+            plain(CheckStatus::NotImplemented, &todo.to_string()).because(Reason::Panic(todo.clone()))
+        }
         Finding::NoEvidence(need) => plain(CheckStatus::Undecided, &no_evidence(need)),
         Finding::NotDeterministic(failure) => match &check_run.difference {
             Some(difference) => told(plain(CheckStatus::Undecided, &difference.happened), difference, failure),
             None => {
-                let message = report::message::Undecided::NotDeterministic(None).to_string();
-                told(plain(CheckStatus::Undecided, &message), &Violation::default(), failure)
+                let result = plain(CheckStatus::Undecided, &report::verdict::not_deterministic(None));
+                told(result.because(Reason::NotDeterministic), &Violation::default(), failure)
             }
         },
-        Finding::Panicked(message, failure) => {
-            let violation = panic_violation(message);
-            told(plain(CheckStatus::Panicked, &violation.happened), &violation, failure)
+        Finding::Panicked(panic, failure) => {
+            let violation = panic_violation(panic);
+            told(plain(CheckStatus::Panicked, &violation.happened).because(Reason::Panic(panic.clone())), &violation, failure)
         }
         Finding::Broken(violation, failure) => {
-            told(plain(CheckStatus::Violated, &violation.happened), violation, failure)
+            let reason = violation.names_a_layer.then_some(Reason::InALayer);
+            told(CheckResult { reason, ..plain(CheckStatus::Violated, &violation.happened) }, violation, failure)
         }
     }
 }
 
 /// A story with only the violation's text, and no drawings.
 fn in_words(context: &Context, violation: &Violation) -> Counterexample {
-    let promise = context.medium.width.and(violation.promise).map(str::to_owned);
     Counterexample {
         happened: violation.happened.clone(),
         expected: violation.expected.clone(),
+        fine_print: violation.fine_print.map(str::to_owned),
         actual: violation.actual.clone(),
         lesson: format!("{}#{}", context.chapter, context.exercise),
-        screen: Screen { promise, ..Screen::default() },
         ..Counterexample::default()
     }
 }
 
-/// The violation that reports the panic with this [description](crate::panics::Panic::describe).
-pub(crate) fn panic_violation(message: &str) -> Violation {
-    Violation::new(format!("your code panicked: {message}"), "an answer or an error, never a panic", "a panic")
+/// The violation that reports a panic.
+pub(crate) fn panic_violation(panic: &Panic) -> Violation {
+    Violation::new(format!("your code panicked: {panic}"), "an answer or an error, never a panic", "a panic")
 }
 
 /// The event that shows a panic. An async run records the panic, because other tasks go on after it. Any other run
@@ -207,23 +220,23 @@ pub(crate) fn is_missed_deadline(violation: &Violation) -> bool {
 }
 
 /// `judged` is the promise whose rule has found the violation.
-fn screen(violation: &Violation, trace: &Trace, judged: &str) -> Screen {
+fn screen(violation: &Violation, trace: &Trace, judged: &str, titles: Titles) -> Screen {
     let events = violation.focus.map_or(trace.len(), |focus| focus.0);
-    let promise = title::of(violation, trace, judged).map(str::to_owned);
+    let promise = Some(title::of(violation, trace, judged, titles).to_owned());
     Screen { promise, events, ..Screen::default() }
 }
 
-/// The violation as a person reads it. `panic` describes the run's panic.
-fn for_people(violation: &Violation, trace: &Trace, panic: Option<&str>) -> Violation {
+/// The violation as a person reads it.
+fn for_people(violation: &Violation, trace: &Trace, panic: Option<&Panic>) -> Violation {
     panic.map_or_else(|| violation.clone(), |panic| panic::as_error(violation, panic, trace))
 }
 
-/// Adds the drawings and the page to an [undrawn result](undrawn_result). `panic` describes the run's panic.
-fn with_drawings(mut result: CheckResult, context: &Context, subject: &Subject, panic: Option<&str>) -> CheckReport {
+/// Adds the drawings and the page to an [undrawn result](undrawn_result).
+fn with_drawings(mut result: CheckResult, context: &Context, subject: &Subject, panic: Option<&Panic>) -> CheckReport {
     let Subject { violation, trace, .. } = *subject;
     let readable = for_people(violation, trace, panic);
     let shown = if context.medium.width.is_some() { &readable } else { violation };
-    let screen = screen(violation, trace, result.promise());
+    let screen = screen(violation, trace, result.promise(), context.titles);
     let example = result.counterexample.as_mut().expect("a failure has a story");
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
     let drawings = subject.drawings(context.medium.width);
@@ -242,7 +255,7 @@ fn with_drawings(mut result: CheckResult, context: &Context, subject: &Subject, 
         ..in_words(context, shown)
     };
     if context.medium.width.is_some() {
-        example.screen = Screen { shorter_diagrams: diagrams, held: subject.below_the_diagram(width), ..screen };
+        example.screen = Screen { shorter_diagrams: diagrams, held: subject.below_the_diagram(context.titles, width), ..screen };
     }
     with_page(result, context, (trace, &readable), report)
 }
@@ -250,15 +263,15 @@ fn with_drawings(mut result: CheckResult, context: &Context, subject: &Subject, 
 /// The result with the story of its short run in place of its own. Its verdict and its token stay.
 pub(crate) fn with_short_story(result: CheckResult, context: &Context, short: &ShortRun) -> CheckReport {
     let Breach { violation, trace, panic, .. } = &short.breach;
-    let readable = for_people(violation, trace, panic.as_ref().map(Panic::describe).as_deref());
+    let readable = for_people(violation, trace, panic.as_ref());
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
     let mut steps = short.diagram(width);
-    steps.state.lines.extend(short.breach.other.iter().flat_map(|other| other.note(width).lines));
+    steps.state.lines.extend(short.breach.other.iter().flat_map(|other| other.note(context.titles, width).lines));
     let mut example = Counterexample {
         schedule: [steps.title].into_iter().chain(short.hidden_faults()).collect(),
         diagram: steps.text,
         intervals: readable.intervals.as_ref().map(|intervals| intervals.drawn(width)),
-        screen: Screen { held: steps.state, ..screen(violation, trace, result.promise()) },
+        screen: Screen { held: steps.state, ..screen(violation, trace, result.promise(), context.titles) },
         ..in_words(context, &readable)
     };
     if context.medium.width.is_none() && !example.screen.held.is_empty() {
@@ -278,7 +291,7 @@ fn with_page(result: CheckResult, context: &Context, run: (&Trace, &Violation), 
     match kept {
         None => CheckReport { result, note: None },
         Some(Ok(page)) => CheckReport { result: CheckResult { page: Some(page), ..result }, note: None },
-        Some(Err(why)) => CheckReport { result, note: Some(why) },
+        Some(Err(why)) => CheckReport { result, note: Some(why.into()) },
     }
 }
 
@@ -295,7 +308,7 @@ fn save_story(
     let intervals = violation.intervals.as_ref().map(|intervals| intervals.drawn(DRAWING_WIDTH));
     let story = Story {
         exercise: context.exercise,
-        promise: &sentence(&result.name),
+        promise: &context.titles.of(&result.name),
         verdict: match result.status {
             CheckStatus::Violated => "broken",
             CheckStatus::Panicked => "panicked",
@@ -375,7 +388,7 @@ mod tests {
             RunId::Drawn { seed: 1, index: 0, crashes: Vec::new(), kept: None, digest: 0, lowered: Vec::new() };
         let failure = Failure { schedule, entries: Vec::new(), entries_before: 0, trace };
         let context =
-            Context { chapter: "ch01", exercise: "toy", whole: false, medium: Medium { stories: None, width } };
+            Context { chapter: "ch01", exercise: "toy", titles: Titles::default(), whole: false, medium: Medium { stories: None, width } };
         check_report("check", &context, CheckRun::of((finding(failure), 1))).result
     }
 
@@ -400,7 +413,7 @@ mod tests {
 
     #[test]
     fn the_story_of_a_panic_ends_with_the_panic() {
-        let drawn = diagram(&result_of(None, |failure| Finding::Panicked("oops".to_owned(), failure)));
+        let drawn = diagram(&result_of(None, |failure| Finding::Panicked(Panic::of_payload(&"oops"), failure)));
         let last = drawn.lines().last().unwrap_or_default();
         assert!(last.contains("your code panics") && last.ends_with('◀'), "{drawn}");
     }
@@ -413,7 +426,7 @@ mod tests {
         let entries = vec!["n1 is asked".to_owned()];
         let failure = Failure { schedule: RunId::Spelled(String::new()), entries, entries_before: 2, trace };
         let medium = Medium { stories: None, width: Some(78) };
-        let context = Context { chapter: "ch01", exercise: "toy", whole: false, medium };
+        let context = Context { chapter: "ch01", exercise: "toy", titles: Titles::default(), whole: false, medium };
         let check_run = CheckRun::of((Finding::Broken(violation, failure), 1));
         let undrawn = undrawn_result("check", &context, &check_run);
         let mut drawn = check_report("check", &context, check_run).result;
@@ -430,7 +443,7 @@ mod tests {
         let failure =
             Failure { schedule: RunId::Spelled(String::new()), entries: Vec::new(), entries_before: 0, trace };
         let drawn =
-            Subject::of(&Violation::default().at(events[1]), &failure, Source::Values).whole(Some(80)).to_plain();
+            Subject::of(&Violation::default().at(events[1]), &failure).whole(Some(80)).to_plain();
         assert!(drawn.contains("answers ◀") && drawn.contains("goes on"), "{drawn}");
     }
 

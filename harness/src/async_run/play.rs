@@ -65,8 +65,7 @@ impl<S> Played<S> {
             Ending::Finished(history) => rule(&history, &mut evidence)
                 .and_then(|()| (self.common_rule)(&history))
                 .map_or_else(Outcome::Broken, |()| Outcome::Kept),
-            Ending::Panicked(panic) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
-            Ending::Panicked(panic) => Outcome::Panicked(panic.describe()),
+            Ending::Panicked(panic) => Outcome::of_panic(panic.clone()),
             Ending::Stopped(violation) => Outcome::Broken(violation),
         };
         if let Outcome::Broken(violation) = &mut outcome
@@ -98,7 +97,7 @@ impl<S> Played<S> {
     pub fn into_seen(self) -> Result<S, String> {
         match self.ending {
             Ending::Finished(history) => Ok(history),
-            Ending::Panicked(panic) => Err(format!("your code panicked: {}", panic.describe())),
+            Ending::Panicked(panic) => Err(format!("your code panicked: {panic}")),
             Ending::Stopped(violation) => Err(violation.happened),
         }
     }
@@ -221,7 +220,7 @@ mod tests {
             tokio::spawn(async { panic!("unseen") });
             sleep(Duration::from_millis(1)).await;
         });
-        assert!(matches!(&outcome, Outcome::Panicked(message) if message.contains("unseen")), "{outcome:?}");
+        assert!(matches!(&outcome, Outcome::Panicked(panic) if panic.message.contains("unseen")), "{outcome:?}");
     }
 
     #[test]
@@ -268,7 +267,7 @@ mod tests {
             tokio::spawn(hold_forever(PanicsWhenDropped)).abort();
             sleep(Duration::from_millis(1)).await;
         });
-        assert!(matches!(&outcome, Outcome::Panicked(message) if message.contains("dropped")), "{outcome:?}");
+        assert!(matches!(&outcome, Outcome::Panicked(panic) if panic.message.contains("dropped")), "{outcome:?}");
     }
 
     #[test]

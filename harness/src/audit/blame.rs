@@ -5,14 +5,14 @@
 
 use sim::{EventId, Kind, Lane};
 
+use super::reading;
 use super::story::{AuditResult, Story};
-use crate::tell::mentions;
 
 pub(super) fn check(story: &Story) -> AuditResult {
     let Some(last) = story.last_event() else { return Ok(()) };
     let text = &story.violation.happened;
     let name = |lane: &Lane| &story.trace.lanes[usize::from(lane.0)];
-    let named = mentions::nodes(text, story.trace);
+    let named = reading::nodes(text, story.trace);
     for drawing in story.all_drawings() {
         let marked = drawing.marked.as_ref().ok_or("no row carries the mark")?;
         if let Some(missing) = named.iter().find(|lane| !drawing.lanes.contains(lane)) {
@@ -36,8 +36,8 @@ pub(super) fn check(story: &Story) -> AuditResult {
         return Err(format!("an event that the rule has named is not drawn: {}", story.describe(*hidden)));
     }
     // A diagram of steps leaves the requests to the "given" list.
-    let of_the_verdict = mentions::events_of_a_story(text, &[], story.trace, last).into_iter();
-    let mut given = mentions::events_of_a_story("", story.steps, story.trace, last).into_iter();
+    let of_the_verdict = reading::events_of_a_story(text, &[], story.trace, last).into_iter();
+    let mut given = reading::events_of_a_story("", story.steps, story.trace, last).into_iter();
     let mut hidden = of_the_verdict.filter(|(_, events)| !story.always_shows_one_of(events));
     match hidden.next().or_else(|| given.find(|(_, events)| !story.timelines_show_one_of(events))) {
         Some((at_ms, _)) => Err(format!("the text mentions {at_ms} ms, and what happened then is not drawn")),

@@ -9,8 +9,8 @@
 //!   the author: Use `Violation::of` everywhere. Shrinking removes faults, so test the history before you choose such a
 //!   title.
 //! - `blame`: The node that the text blames has a lane and carries the mark. Every event that the text mentions is
-//!   drawn. A marked size in bytes is that of the verdict. For the author: Put a remark on the first node that the
-//!   sentence names. Pass each earlier event to `because`.
+//!   drawn. A marked size in bytes is that of the verdict. For the author: Pass the nodes to `about`, and each
+//!   earlier event to `because`. Put a remark on the first of the nodes.
 //! - `faults`: The listed faults are those that happened, as they happened, and each is drawn. "All faults are over"
 //!   stands where the last one ends. A slow link is not listed once for each receiver. For the author: Mark an event
 //!   that comes after all needed faults. Don't speak of "the last fault" in a run that has none.
@@ -29,6 +29,7 @@
 
 mod blame;
 mod faults;
+mod reading;
 mod rows;
 mod story;
 #[cfg(test)]
@@ -63,7 +64,7 @@ impl Story<'_> {
 pub(crate) fn flaws(exercise: &Exercise, check: &str, token: &Token, width: usize) -> Vec<Flaw> {
     let (violation, failure, title) = match exercise.failure_of(token) {
         Some(Finding::Broken(violation, failure)) => {
-            let title = report::text::sentence(violation.promise.unwrap_or(&token.check));
+            let title = exercise.titles.of(violation.promise.unwrap_or(&token.check));
             (violation, failure, Some(title))
         }
         Some(Finding::Panicked(_, mut failure)) => {
@@ -72,14 +73,14 @@ pub(crate) fn flaws(exercise: &Exercise, check: &str, token: &Token, width: usiz
         _ => return Vec::new(),
     };
     let test = simulation::export::as_test(exercise, token, None, "");
-    let flaws = Story { title, test, ..Story::new(&violation, &failure, exercise.mentions(), width) }.flaws();
+    let flaws = Story { title, test, ..Story::new(&violation, &failure, width) }.flaws();
     flaws.into_iter().map(|(rule, detail)| Flaw { check: check.to_owned(), rule, detail }).collect()
 }
 
 /// How the story of a short run breaks the rules. It folds nothing, so the rule for rows does not apply.
 pub(crate) fn flaws_of_short_run(exercise: &Exercise, check: &str, token: &Token, short: &ShortRun) -> Vec<Flaw> {
     let Breach { violation, trace, .. } = &short.breach;
-    let title = violation.promise.map(report::text::sentence);
+    let title = violation.promise.map(|name| exercise.titles.of(name));
     let story = Story { violation, title, steps: &[], trace, drawings: Vec::new(), excerpt: None, test: String::new() };
     let diagram = short.diagram(report::DRAWING_WIDTH).text.to_plain();
     let is_marked = diagram.lines().any(|line| line.ends_with(" ◀"));

@@ -5,7 +5,6 @@ use render::diagram::Drawing;
 use sim::{EventId, Trace};
 
 use crate::tell::drawings::Subject;
-use crate::tell::mentions::Source;
 
 /// A failure as it is told.
 pub(super) struct Story<'a> {
@@ -23,8 +22,8 @@ pub(super) struct Story<'a> {
 }
 
 impl<'a> Story<'a> {
-    pub(super) fn new(violation: &'a Violation, failure: &'a Failure, source: Source, width: usize) -> Self {
-        let subject = Subject::of(violation, failure, source);
+    pub(super) fn new(violation: &'a Violation, failure: &'a Failure, width: usize) -> Self {
+        let subject = Subject::of(violation, failure);
         let mut drawings = Vec::from_iter([None, Some(width)].into_iter().flat_map(|width| subject.drawings(width)));
         let excerpt = drawings.pop_if(|_| subject.has_steps());
         let steps = &failure.entries[..];

@@ -56,9 +56,8 @@ impl Exercise {
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> Option<CheckResult> {
         let token = result.replay.as_ref().filter(|_| self.has_short_runs(result.status))?;
-        let short = self.short_run(&token.parse().ok()?, on_progress)?;
-        let context = tell::Context { chapter: self.chapter, exercise: self.id, whole: false, medium };
-        Some(tell::with_short_story(result.clone(), &context, &short).result)
+        let short = self.short_run(&self.resolve(token.parse().ok()?), on_progress)?;
+        Some(tell::with_short_story(result.clone(), &tell::Context::of(self, medium), &short).result)
     }
 
     /// The first other invariant that is broken in the run of a promise's failure.

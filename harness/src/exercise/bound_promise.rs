@@ -3,11 +3,9 @@
 use std::sync::Arc;
 
 use explore::{Failure, Outcome, RunId, SearchEngine, Token, TokenError};
-use report::ungraded::{Request, Response};
 
 use crate::promise::numbering::Generated;
 use crate::promise::runs::PromiseRuns;
-use crate::tell::mentions::Source;
 
 /// A promise bound to the code that should keep it.
 pub struct BoundPromise {
@@ -15,13 +13,7 @@ pub struct BoundPromise {
     pub name: &'static str,
     pub(crate) runs: Arc<dyn PromiseRuns>,
     pub(crate) searches: Vec<Search>,
-    /// The first check holds this for its exercise, because the fields of an [`Exercise`](super::Exercise) are released.
-    pub(crate) ungraded: Option<Ungraded>,
-    pub(crate) mentions: Source,
 }
-
-/// Serves a request that earns no points; `None` if it is of another kind, or the code has not done its work.
-pub(crate) type Ungraded = Box<dyn Fn(&Request) -> Option<Response> + Send + Sync>;
 
 /// A search of a promise.
 pub(crate) struct Search {
@@ -39,7 +31,7 @@ pub(crate) fn search_prefix(position: usize) -> String {
 
 impl BoundPromise {
     pub(crate) fn of(name: &'static str, runs: Arc<dyn PromiseRuns>, searches: Vec<Search>) -> Self {
-        BoundPromise { name, runs, searches, ungraded: None, mentions: Source::default() }
+        BoundPromise { name, runs, searches }
     }
 
     /// The runs of each of the check's generators.

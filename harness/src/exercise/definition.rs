@@ -4,10 +4,10 @@ use explore::{Failure, Outcome, SearchEngine, Token, TokenError};
 use report::ungraded::{Request, Response};
 
 use super::bound_promise::{BoundPromise, Search};
+use super::titles::{ChapterTitles, Titles};
 use crate::processes::playable::Playable;
 use crate::real::{RealRunSpec, Store};
 use crate::serve::Service;
-use crate::tell::mentions::Source;
 
 /// The name of an exercise, and the function that makes it. A program may know thousands of exercises, and is asked for
 /// one.
@@ -27,7 +27,13 @@ pub struct Exercise {
     pub playable: Option<Box<dyn Playable>>,
     /// The interface for running as real processes, if the exercise has nodes.
     pub real: RealRunSpec,
+    /// The titles of the checks.
+    pub titles: Titles,
+    ungraded: Option<Ungraded>,
 }
+
+/// Serves a request that earns no points; `None` if it is of another kind, or the code has not done its work.
+type Ungraded = Box<dyn Fn(&Request) -> Option<Response> + Send + Sync>;
 
 /// Plays the world and draws what was measured; an error says why there is nothing to draw.
 pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + Sync>;
@@ -40,7 +46,14 @@ impl Exercise {
     /// If a scenario counts for a check that the exercise does not have, or nothing counts for a check.
     pub fn new(chapter: &'static str, id: &'static str, checks: Vec<BoundPromise>) -> Self {
         assert_all_count(&checks);
-        Exercise { chapter, id, checks, figure: None, playable: None, real: RealRunSpec::default() }
+        let real = RealRunSpec::default();
+        Exercise { chapter, id, checks, figure: None, playable: None, real, titles: Titles::default(), ungraded: None }
+    }
+
+    /// Gives the checks their titles. The macros of a chapter call this.
+    pub fn with_titles(self, chapter: ChapterTitles) -> Self {
+        let titles = Titles { exercise: self.id, chapter };
+        Exercise { titles, real: RealRunSpec { titles, ..self.real }, ..self }
     }
 
     /// Puts checks of plain functions before those of the world. A check that tests promises of both kinds stands in
@@ -71,7 +84,7 @@ impl Exercise {
         if self.is_project() {
             "This token was made with other nodes, requests, faults or settings"
         } else {
-            report::OLD_TOKEN
+            "This token was made by another version of the course"
         }
     }
 
@@ -114,16 +127,10 @@ impl Exercise {
         Exercise { real: RealRunSpec { is_never_five: true, ..self.real }, ..self }
     }
 
-    /// Says that each violation passes the events that its sentence speaks of to [`because`](explore::Violation::because),
-    /// and so names their nodes too. Otherwise a story has to search the sentence for names and times.
-    pub fn with_typed_violations(mut self) -> Self {
-        self.checks.iter_mut().for_each(|check| check.mentions = Source::Values);
+    /// Changes nothing, because every violation has its nodes and events as values. The template of 0.9.0 calls it.
+    #[doc(hidden)]
+    pub fn with_typed_violations(self) -> Self {
         self
-    }
-
-    /// Where the violations name their nodes and events.
-    pub(crate) fn mentions(&self) -> Source {
-        self.checks.iter().map(|check| check.mentions).find(|source| *source == Source::Values).unwrap_or_default()
     }
 
     /// Adds the node that runs in a real cluster.
@@ -132,18 +139,13 @@ impl Exercise {
     }
 
     /// Adds what is done with code that passes, such as measuring its [costs](crate::costs). It earns no points.
-    ///
-    /// # Panics
-    ///
-    /// If the exercise has no checks.
-    pub fn with_ungraded(mut self, serve: impl Fn(&Request) -> Option<Response> + Send + Sync + 'static) -> Self {
-        self.checks.first_mut().expect("an exercise has a check").ungraded = Some(Box::new(serve));
-        self
+    pub fn with_ungraded(self, serve: impl Fn(&Request) -> Option<Response> + Send + Sync + 'static) -> Self {
+        Exercise { ungraded: Some(Box::new(serve)), ..self }
     }
 
     /// The response to a request that earns no points, if the exercise has one.
     pub(crate) fn ungraded(&self, request: &Request) -> Option<Response> {
-        self.checks.iter().find_map(|check| check.ungraded.as_ref())?(request)
+        self.ungraded.as_ref()?(request)
     }
 
     /// Adds a figure.

@@ -17,7 +17,6 @@ use std::sync::Arc;
 
 use explore::{Options, RunProgress, Token};
 use libtest_mimic::{Arguments, Completion, Failed, Trial};
-use report::text::sentence;
 use report::{CheckResult, CheckStatus};
 use sim::inspect;
 
@@ -119,7 +118,7 @@ pub fn in_test(
         }
         _ => result.promise(),
     };
-    Err(format!("{}\n{story}{note}", sentence(promise)))
+    Err(format!("{}\n{story}{note}", exercise.titles.of(promise)))
 }
 
 /// A failure with the story of its short run if it has one, and the prints of the run that is told.

@@ -27,6 +27,7 @@ pub(super) fn false_story_note(
             return None;
         }
         let witness = make();
+        let token = witness.resolve(token.clone());
         on_witness();
         if let Some(breach) = short.and_then(|short| witness.breach_in(&token, short)) {
             let why = breach.violation.happened;

@@ -4,7 +4,6 @@ use explore::{Outcome, RunId, Token, Trial, Violation};
 use report::play::{
     ACTS, Answer, End, EndKind, MAX_MS, Move, MoveResult, Node, PromiseResult, PromiseViolation, Request,
 };
-use report::text::sentence;
 use sim::Trace;
 
 use super::allowed::allows;
@@ -28,7 +27,8 @@ pub fn answer(exercise: &Exercise, request: &Request, judging: &mut dyn FnMut())
         .as_deref()
         .map(str::parse::<Token>)
         .transpose()
-        .map_err(|error| token_refusal(exercise, &error))?;
+        .map_err(|error| token_refusal(exercise, &error))?
+        .map(|token| exercise.resolve(token));
     let old_token_warning = token.as_ref().and_then(|token| old_token_warning(exercise, token));
     let mut play = match token {
         Some(token) if token.exercise != exercise.id => {
@@ -102,11 +102,10 @@ fn answer_for_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, 
     let (broken, end) = match outcome {
         Outcome::Kept => (None, (EndKind::Bound, over.to_owned())),
         Outcome::Broken(violation) => (Some(broken(violation, trace, token)), (EndKind::Bound, over.to_owned())),
-        Outcome::Panicked(message) => (None, panic_ending(false, message)),
-        Outcome::NotImplemented(message) => (None, panic_ending(true, message)),
+        Outcome::Panicked(panic) | Outcome::NotImplemented(panic) => (None, panic_ending(panic)),
     };
     let is_whole = end.0 == EndKind::Bound;
-    let judged = is_whole.then(|| PromiseResult { name: token.check.clone(), words: sentence(&token.check), broken });
+    let judged = is_whole.then(|| PromiseResult { name: token.check.clone(), words: exercise.titles.of(&token.check), broken });
     let answer = Answer {
         until_ms: trace.events.last().map_or(0, |last| last.at_us / 1_000),
         end: Some(End { kind: end.0, words: end.1 }),
@@ -124,7 +123,7 @@ fn answer_for_moves(prepared: &PreparedPlay<'_>, steered: Steered, judging: &mut
     let trace = &steered.trace;
     let until_ms = steered.until_us / 1_000;
     let end = match (&steered.panic, &steered.stopped) {
-        (Some(panic), _) => Some(panic_ending(panic.is_todo(), &panic.describe())),
+        (Some(panic), _) => Some(panic_ending(panic)),
         (None, Some(why)) => Some((EndKind::Bound, format!("The run can't go on: {why}."))),
         (None, None) if until_ms >= MAX_MS => Some((EndKind::Bound, format!("A play ends at {MAX_MS} ms."))),
         (None, None) => None,
@@ -145,7 +144,7 @@ fn answer_for_moves(prepared: &PreparedPlay<'_>, steered: Steered, judging: &mut
             let at_us = trace.events.get(event_of(violation, trace) as usize).map_or(0, |event| event.at_us);
             broken(violation, trace, &token_up_to(prepared, at_us, check.name, judging))
         });
-        promises.push(PromiseResult { name: check.name.to_owned(), words: sentence(check.name), broken });
+        promises.push(PromiseResult { name: check.name.to_owned(), words: exercise.titles.of(check.name), broken });
     }
     let first =
         promises.iter().filter_map(|promise| Some((promise.broken.as_ref()?.event, promise.name.as_str()))).min();
@@ -176,10 +175,10 @@ fn token_up_to(prepared: &PreparedPlay<'_>, at_us: u64, check: &str, judging: &m
     token::write(prepared.exercise, if is_enough { &short } else { &prepared.play }, check)
 }
 
-fn panic_ending(is_todo: bool, message: &str) -> (EndKind, String) {
-    match is_todo {
-        true => (EndKind::Todo, format!("Your code has reached a part that is not written yet: {message}.")),
-        false => (EndKind::Panic, format!("Your code panicked: {message}.")),
+fn panic_ending(panic: &report::Panic) -> (EndKind, String) {
+    match panic.is_todo() {
+        true => (EndKind::Todo, format!("Your code has reached a part that is not written yet: {panic}.")),
+        false => (EndKind::Panic, format!("Your code panicked: {panic}.")),
     }
 }
 

@@ -239,7 +239,7 @@ fn find_problem(playable: &dyn Playable, steered: &Steered) -> Option<(&'static 
     let broken = steered.verdicts.iter().find_map(|(name, verdict)| Some((*name, verdict.as_ref().err()?)));
     let broken = broken.map(|(name, violation)| (name, format!("`{name}` is broken: {}", violation.happened)));
     let panic = steered.panic.as_ref().filter(|_| steered.excess.is_none());
-    let panicked = panic.map(|panic| (playable.judged()[0], format!("a panic: {}", panic.describe())));
+    let panicked = panic.map(|panic| (playable.judged()[0], format!("a panic: {panic}")));
     broken.or(panicked)
 }
 

@@ -87,7 +87,7 @@ pub trait Monitor<X: Protocol>: Clone + Eq + Hash + 'static {
     }
 
     /// The node that has failed to do what is overdue, if the rule knows. The story ends on its lane. Without
-    /// this, it ends at the first node that the violation's sentence names.
+    /// this, it ends at the first node that the violation is [about](Violation::about).
     fn blamed(&self) -> Option<NodeId> {
         None
     }

@@ -11,7 +11,7 @@ use super::contradiction::contradicted_event;
 use super::fact::{Fact, Monitor, Seen, TimedFact};
 use super::schedule::Run;
 use super::workload::{History, Workload};
-use crate::tell::{BOUNDED_WORK, first_node_named_in};
+use crate::tell::BOUNDED_WORK;
 
 /// A running summary of the facts. Clients need it at each step, and reading all facts each time would take
 /// as long as the rest of the run.
@@ -139,9 +139,7 @@ impl<X: Workload> History<X> {
         let violation = last.explained(violation, &self.seen(self.facts.len()));
         Err(match since {
             Some(observed) => {
-                // Only an instructor's rule may name a node in its sentence without blaming it.
-                let named = || first_node_named_in(&violation.happened, self.run.nodes);
-                let blamed = last.blamed().or_else(named).unwrap_or(observed.node);
+                let blamed = last.blamed().or(violation.blamed()).unwrap_or(observed.node);
                 self.missing(violation, blamed, "time is up").because(observed.event)
             }
             None => violation,

@@ -60,7 +60,7 @@ impl<X: Workload> Scripted<'_, X> {
             Goal::Breach(promises) => self.first_violation(promises, &history)?,
             Goal::PanicLike(_) | Goal::AnyPanic => {
                 let event = trace.note(end_us, log.calls.last()?.node.into(), Tone::Bad, "your code panics");
-                tell::panic_violation(&panic.as_ref()?.describe()).at(event)
+                tell::panic_violation(panic.as_ref()?).at(event)
             }
         };
         log.drop_calls_after(violation.focus);
@@ -191,7 +191,7 @@ fn execute<X: Workload>(script: &Script, schedule: &Schedule<X>, world: &mut Wor
     let panic = panics.into_iter().next();
     let ending_fits_goal = match (&script.goal, &panic) {
         (Goal::Breach(_), None) => has_reached_the_end,
-        (Goal::PanicLike(wanted), Some(panic)) => panic.is_at_the_place_of(wanted),
+        (Goal::PanicLike(wanted), Some(panic)) => panic.place == wanted.place,
         (Goal::AnyPanic, Some(panic)) => !panic.is_todo(),
         (Goal::Breach(_), Some(_)) | (Goal::PanicLike(_) | Goal::AnyPanic, None) => false,
     };

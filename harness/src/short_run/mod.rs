@@ -103,8 +103,7 @@ pub(crate) struct ShortRun {
 #[derive(Clone, Copy)]
 pub(crate) enum Ending<'a> {
     Broken(&'a Violation),
-    /// With the [description](crate::panics::Panic::describe) of the panic.
-    Panicked(&'a str),
+    Panicked(&'a report::Panic),
 }
 
 /// A failure that may have a short run.
@@ -137,7 +136,7 @@ impl ShortRun {
                 invariants.retain(|name| stages.asks_for(name, stage) || is_broken(name));
                 (violation.focus.filter(|_| violation.remark.is_none())?, Goal::Breach(invariants))
             }
-            Ending::Panicked(panic) => (EventId(trace.len().checked_sub(1)?), Goal::PanicLike(panic.to_owned())),
+            Ending::Panicked(panic) => (EventId(trace.len().checked_sub(1)?), Goal::PanicLike(panic.clone())),
         };
         let whole = Script::of(trace, last, stage, goal)?;
         let mut attempt = |script: &Script, detail| {

@@ -4,11 +4,11 @@
 //! later stage names the mistake. The story then has a note on that. No verdict depends on it.
 
 use explore::Violation;
-use report::text::sentence;
 use report::{Style, Text};
 use sim::EventId;
 
 use super::stages::Stages;
+use crate::exercise::Titles;
 
 /// A broken invariant beside the one that a story is about.
 #[derive(Clone, Debug)]
@@ -43,10 +43,10 @@ impl OtherBreach {
     }
 
     /// The note below the diagram, in this many columns.
-    pub fn note(&self, width: usize) -> Text {
+    pub fn note(&self, titles: Titles, width: usize) -> Text {
         let which =
             self.stage.map_or_else(|| "another promise".to_owned(), |stage| format!("a promise of stage {stage}"));
-        let words = format!("The step with this mark breaks {which}, “{}”: {}.", sentence(self.promise), self.happened);
+        let words = format!("The step with this mark breaks {which}, “{}”: {}.", titles.of(self.promise), self.happened);
         let mut text = Text::default();
         for (index, line) in render::explain::in_lines(&words, width.saturating_sub(2)).into_iter().enumerate() {
             text.line().push(Style::Fault, format!("{} {line}", if index == 0 { '!' } else { ' ' }));

@@ -26,8 +26,8 @@ pub struct Script {
 pub(crate) enum Goal {
     /// It breaks one of these invariants.
     Breach(Vec<&'static str>),
-    /// It panics at the place of the panic with this [description](crate::panics::Panic::describe).
-    PanicLike(String),
+    /// It panics at the place of this panic.
+    PanicLike(Panic),
     /// It panics anywhere.
     AnyPanic,
 }

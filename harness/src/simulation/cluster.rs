@@ -11,7 +11,6 @@ use explore::{Detail, Failure, Finding, Outcome, RunId, Trial};
 use rand::SeedableRng;
 use report::play::Move;
 use report::terminal::sanitize;
-use report::text::sentence;
 use sim::{NodeId, Past, Random, Seed, When};
 
 use super::execution::{self, Execution, Judged, Nodes, TestMove, TestScript, watched};
@@ -33,6 +32,7 @@ const BY_HAND: &str =
 /// `N` is the type of the nodes that the test looks at. Where an exercise has several kinds, it is the first.
 pub struct Sim<X: Workload, N> {
     chapter: &'static str,
+    titles: crate::exercise::Titles,
     id: &'static str,
     pub(super) exercise: Rc<Steerable<X>>,
     pub(super) script: TestScript<X, N>,
@@ -63,7 +63,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     #[track_caller]
     pub fn new(exercise: Exercise, nodes: usize) -> Self {
         assert!(nodes > 0, "a cluster needs at least one node");
-        let Exercise { chapter, id, playable, .. } = exercise;
+        let Exercise { chapter, id, titles, playable, .. } = exercise;
         let playable = playable.and_then(|playable| (playable as Box<dyn Any>).downcast::<Steerable<X>>().ok());
         let exercise: Rc<Steerable<X>> = playable.expect("the exercise has nodes with this workload").into();
         let mut schedule = (exercise.playground.start)();
@@ -76,6 +76,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         let script = TestScript { seed, schedule, moves: Vec::new(), invariants: Vec::new(), until_us: 0 };
         Sim {
             chapter,
+            titles,
             id,
             exercise,
             script,
@@ -233,7 +234,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         }
         self.assert_with_crashes_in_handlers();
         for name in undecided {
-            eprintln!("note: \"{}\" can't be judged in this run.", sentence(name));
+            eprintln!("note: \"{}\" can't be judged in this run.", self.titles.of(name));
         }
     }
 
@@ -306,7 +307,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         match result {
             Ok(result) if !has_failed => result,
             Err(panic) if execution::judge(&self.exercise, &self.script, false).trial.outcome == Outcome::Kept => {
-                panic!("the test's own code has panicked: {}", panic.describe())
+                panic!("the test's own code has panicked: {panic}")
             }
             result => self.fail(false, result.err()),
         }
@@ -321,10 +322,10 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             with_calls(|| execution::judge(&self.exercise, &script, by_promises));
         let mut text = self.story(tell::RUNS_TO_THE_END, trial, steps);
         if let Some(panic) = earlier_panic.as_ref().filter(|_| earlier_panic != shown) {
-            text += &format!("The test has also met this panic: {}\n", panic.describe());
+            text += &format!("The test has also met this panic: {panic}\n");
         }
         if let Some(panic) = in_shrinking.as_ref().filter(|_| in_shrinking != shown && in_shrinking != earlier_panic) {
-            text += &format!("While the run was shrunk, an invariant of the test panicked: {}\n", panic.describe());
+            text += &format!("While the run was shrunk, an invariant of the test panicked: {panic}\n");
         }
         panic!("{text}")
     }
@@ -384,6 +385,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         let context = tell::Context {
             chapter: self.chapter,
             exercise: self.id,
+            titles: self.titles,
             whole: self.has_whole_story,
             medium: Medium::default(),
         };
@@ -401,7 +403,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             .excess()
             .map_or_else(String::new, |excess| format!("Correct code may fail this test, because {excess}.\n"));
         let story = tell::with_replay_command(&result, "", "", X::IS_PROJECT);
-        format!("{}\n{story}{caution}{excess}{replay}", sanitize(&sentence(promise)))
+        format!("{}\n{story}{caution}{excess}{replay}", sanitize(&self.titles.of(promise)))
     }
 }
 

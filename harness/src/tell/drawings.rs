@@ -11,8 +11,9 @@ use render::diagram::{Drawing, Focus, Needs, Outline, TimedSteps, WHOLE_ROWS, re
 use report::{DRAWING_WIDTH, Text};
 use sim::{EventId, Trace};
 
-use super::mentions::{Mentions, Source, earlier_events};
+use super::mentions::{Mentions, earlier_events};
 use super::{fault_events, is_missed_deadline};
+use crate::exercise::Titles;
 use crate::short_run::other_breach::OtherBreach;
 
 /// A timeline has at least this many lines, besides one for each event that the text speaks of. A
@@ -41,11 +42,11 @@ pub(crate) struct Subject<'a> {
 }
 
 impl<'a> Subject<'a> {
-    pub fn of(violation: &'a Violation, failure: &'a Failure, source: Source) -> Self {
+    pub fn of(violation: &'a Violation, failure: &'a Failure) -> Self {
         let trace = &failure.trace;
         let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));
         let faults = fault_events::beginnings_and_ends(last, trace).into_iter().collect();
-        Subject { violation, trace, mentions: Mentions::of(violation, failure, source), faults, breach: None }
+        Subject { violation, trace, mentions: Mentions::of(violation, failure), faults, breach: None }
     }
 
     /// Whether a screen gets steps.
@@ -91,9 +92,9 @@ impl<'a> Subject<'a> {
     }
 
     /// The states of the nodes that the verdict names, and then the note on another promise that is broken.
-    pub fn below_the_diagram(&self, width: usize) -> Text {
+    pub fn below_the_diagram(&self, titles: Titles, width: usize) -> Text {
         let mut text = if self.has_steps() { self.steps().states(width) } else { Text::default() };
-        text.lines.extend(self.breach.into_iter().flat_map(|breach| breach.note(width).lines));
+        text.lines.extend(self.breach.into_iter().flat_map(|breach| breach.note(titles, width).lines));
         text
     }
 

@@ -6,10 +6,9 @@ use std::path::Path;
 
 use explore::Violation;
 use report::terminal::sanitize;
-use report::{Style, Text};
+use report::{Panic, Place, Style, Text};
 use sim::Trace;
 
-use crate::panics::Panic;
 use crate::remote;
 
 /// The folders of the standard library: where it was compiled, and where `rust-src` installs it.
@@ -24,59 +23,43 @@ const MAX_LINES: usize = 4;
 /// A tab counts as this many columns in the location of a panic.
 const TAB: &str = "    ";
 
-/// `violation` in the form for a screen or a page. `panic` is the [description](Panic::describe) of the panic.
-pub(super) fn as_error(violation: &Violation, panic: &str, trace: &Trace) -> Violation {
+/// `violation` in the form for a screen or a page.
+pub(super) fn as_error(violation: &Violation, panic: &Panic, trace: &Trace) -> Violation {
     let culprit = trace.inspection.panicked.map_or_else(|| "your code".to_owned(), |handler| handler.to_string());
-    let happened = format!("Panic in {culprit}: {}", Panic::message_in(panic));
-    let place = Panic::place_in(panic).to_owned();
+    let happened = format!("Panic in {culprit}: {}", sanitize(&panic.message));
+    let panic = panic.clone();
     Violation { happened, expected: String::new(), actual: String::new(), ..violation.clone() }
-        .with_intervals(move |width| excerpt(&place, width))
+        .with_intervals(move |width| excerpt(&panic, width))
 }
 
-/// A place in a source file. Lines and columns count from 1.
-#[derive(Clone, Copy)]
-struct Place<'a> {
-    file: &'a str,
-    line: usize,
-    column: usize,
+fn is_in(place: &Place, folders: &[&str]) -> bool {
+    Path::new(&place.file).iter().any(|part| folders.iter().any(|folder| part == *folder))
 }
 
-impl<'a> Place<'a> {
-    fn parse(text: &'a str) -> Option<Self> {
-        let (rest, column) = text.rsplit_once(':')?;
-        let (file, line) = rest.rsplit_once(':')?;
-        Some(Place { file, line: line.parse().ok()?, column: column.parse().ok()? })
-    }
-
-    fn is_in(self, folders: &[&str]) -> bool {
-        Path::new(self.file).iter().any(|part| folders.iter().any(|folder| part == *folder))
-    }
-
-    /// The text of the file, if it is the learner's. The path may begin in the folder of a workspace, while a test runs
-    /// in that of its package.
-    fn read(self) -> Option<String> {
-        // Code in another process could name any file.
-        let is_foreign = remote::is_remote() || self.is_in(&LIBRARY_FOLDERS) || self.is_in(&FOREIGN_FOLDERS);
-        let here = std::env::current_dir().ok().filter(|_| !is_foreign)?;
-        here.ancestors().find_map(|folder| std::fs::read_to_string(folder.join(self.file)).ok())
-    }
+/// The text of the file, if it is the learner's. The path may begin in the folder of a workspace, while a test runs in
+/// that of its package.
+fn read(place: &Place) -> Option<String> {
+    // Code in another process could name any file.
+    let is_foreign = remote::is_remote() || is_in(place, &LIBRARY_FOLDERS) || is_in(place, &FOREIGN_FOLDERS);
+    let here = std::env::current_dir().ok().filter(|_| !is_foreign)?;
+    here.ancestors().find_map(|folder| std::fs::read_to_string(folder.join(&place.file)).ok())
 }
 
 /// The location `file:line:column`, followed by the line there if it is the learner's.
-fn excerpt(location: &str, width: usize) -> Text {
-    let place = Place::parse(location);
+fn excerpt(panic: &Panic, width: usize) -> Text {
+    let place = panic.place.as_ref();
     let digits = place.map_or(1, |place| place.line.to_string().len());
     let mut text = Text::default();
     let arrow = text.line().push(Style::Dim, format!("{:digits$}--> ", ""));
     match place {
-        Some(place) if place.is_in(&LIBRARY_FOLDERS) => {
-            let file = place.file.replace('\\', "/");
+        Some(place) if is_in(place, &LIBRARY_FOLDERS) => {
+            let file = sanitize(&place.file).replace('\\', "/");
             let file = file.rsplit("/library/").next().unwrap_or_default();
             arrow.push(Style::Plain, format!("a call into the standard library ({file})"))
         }
-        _ => arrow.push(Style::Plain, location),
+        _ => arrow.push(Style::Plain, panic.location()),
     };
-    if let Some((place, source)) = place.and_then(|place| Some((place, place.read()?))) {
+    if let Some((place, source)) = place.and_then(|place| Some((place, read(place)?))) {
         text.lines.extend(quoted(&source, place, width).lines);
     }
     text
@@ -84,7 +67,7 @@ fn excerpt(location: &str, width: usize) -> Text {
 
 /// The line at this place, with a caret under the column. If it continues a chain of calls, the lines before it are
 /// quoted too.
-fn quoted(source: &str, Place { line: number, column, .. }: Place, width: usize) -> Text {
+fn quoted(source: &str, &Place { line: number, column, .. }: &Place, width: usize) -> Text {
     let mut text = Text::default();
     let lines = Vec::from_iter(source.lines().take(number).map(|line| sanitize(&line.replace('\t', TAB))));
     if number == 0 || lines.len() < number {

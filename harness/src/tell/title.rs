@@ -4,17 +4,16 @@ use explore::Violation;
 use report::verdict::WITHOUT_A_CRASH;
 use sim::{Kind, Life, Trace};
 
-/// A promise with one of these words in its name says something only about runs with a crash.
-const ABOUT_CRASHES: [&str; 6] = ["crash", "crashes", "crashed", "restart", "restarts", "restarted"];
+use crate::exercise::Titles;
 
-/// The promise to name in place of the `judged` one, whose rule has found the violation.
+/// The promise that is broken, if the rule of the `judged` one has found the violation.
 ///
 /// The rule of a promise about crashes often judges the whole run, and shrinking may then remove every crash. Such a
 /// story must not send the learner to the stage that teaches recovery.
-pub(super) fn of(violation: &Violation, trace: &Trace, judged: &str) -> Option<&'static str> {
-    let is_about_crashes = violation.promise.unwrap_or(judged).split('_').any(|word| ABOUT_CRASHES.contains(&word));
+pub(super) fn of<'a>(violation: &Violation, trace: &Trace, judged: &'a str, titles: Titles) -> &'a str {
+    let promise = violation.promise.unwrap_or(judged);
     let has_crash = || trace.events.iter().any(|event| matches!(event.kind, Kind::Life { state: Life::Down, .. }));
-    if is_about_crashes && !trace.events.is_empty() && !has_crash() { Some(WITHOUT_A_CRASH) } else { violation.promise }
+    if titles.is_about_crashes(promise) && !trace.events.is_empty() && !has_crash() { WITHOUT_A_CRASH } else { promise }
 }
 
 #[cfg(test)]
@@ -22,19 +21,21 @@ mod tests {
     use sim::{Lane, Tone};
 
     use super::*;
+    use crate::exercise::{ChapterTitles, Exercise};
 
     #[test]
     fn a_promise_about_crashes_is_the_title_only_of_a_story_with_a_crash() {
         let mut trace = Trace::new(["n1"]);
         trace.note(0, Lane(0), Tone::Bad, "forgets");
+        let chapter = ChapterTitles { titles: &[], about_crashes: &[("toy", "nothing_is_forgotten")] };
+        let titles = Exercise::new("ch00", "toy", Vec::new()).with_titles(chapter).titles;
         let unnamed = Violation::default();
-        let named = Violation::default().of_promise("a_restart_frees_no_lock");
-        assert_eq!(of(&unnamed, &trace, "a_crash_loses_nothing"), Some(WITHOUT_A_CRASH));
-        assert_eq!(of(&named, &trace, "tokens_only_grow"), Some(WITHOUT_A_CRASH));
-        assert_eq!(of(&unnamed, &trace, "leaving_is_faster_than_crashing"), None);
+        let named = Violation::default().of_promise("nothing_is_forgotten");
+        assert_eq!(of(&unnamed, &trace, "nothing_is_forgotten", titles), WITHOUT_A_CRASH);
+        assert_eq!(of(&named, &trace, "tokens_only_grow", titles), WITHOUT_A_CRASH);
+        assert_eq!(of(&unnamed, &trace, "a_crash_is_in_its_name", titles), "a_crash_is_in_its_name");
 
         trace.life(1, Lane(0), Life::Down, "crashes");
-        assert_eq!(of(&unnamed, &trace, "a_crash_loses_nothing"), None);
-        assert_eq!(of(&named, &trace, "tokens_only_grow"), named.promise);
+        assert_eq!(of(&named, &trace, "tokens_only_grow", titles), "nothing_is_forgotten");
     }
 }

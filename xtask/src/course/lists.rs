@@ -18,7 +18,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::course::checkout::relative;
-use crate::course::{self, Chapter, Course, Exercise, LESSONS};
+use crate::course::{self, Chapter, Check, Course, Exercise, LESSONS};
 use crate::system::files;
 use crate::{Context, Failure};
 
@@ -57,7 +57,7 @@ pub fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
     for chapter in context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty()) {
         let harness = context.root.join("harness").join(&chapter.id);
         all.push(listed(context, harness.join("Cargo.toml"), |manifest| features(chapter, manifest, false))?);
-        let library = modules(chapter, false) + "\n" + &table(chapter) + &stages(&context.root, chapter);
+        let library = modules(chapter, false) + "\n" + &table(chapter) + &stages(&context.root, chapter) + &titles(chapter);
         all.push(listed(context, harness.join("src/lib.rs"), |_| library.clone())?);
         for folder in ["exercises", "solutions"] {
             let package = context.root.join(folder).join(&chapter.dir);
@@ -193,6 +193,23 @@ fn table(chapter: &Chapter) -> String {
     let line = |Exercise { id, types, .. }: &Exercise| format!("    \"{id}\": {id}::<{}>;\n", types.join(", "));
     let lines: String = chapter.exercises.iter().map(line).collect();
     format!("harness::chapter! {{ $crate;\n{lines}}}\n")
+}
+
+/// The keys of the checks that a story needs. An exercise without any adds nothing.
+fn titles(chapter: &Chapter) -> String {
+    let mut titles = String::new();
+    let mut about_crashes = String::new();
+    for Exercise { id, checks, .. } in &chapter.exercises {
+        for Check { name, title, about_crashes: is_about_crashes, .. } in checks {
+            titles.extend(title.iter().map(|title| format!("        ({id:?}, {name:?}, {title:?}),\n")));
+            about_crashes.extend(is_about_crashes.then(|| format!("        ({id:?}, {name:?}),\n")));
+        }
+    }
+    format!(
+        "\n/// From each `exercise.toml`.\n#[rustfmt::skip]\n\
+         pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {{\n    \
+         titles: &[\n{titles}    ],\n    about_crashes: &[\n{about_crashes}    ],\n}};\n"
+    )
 }
 
 /// The module `stages_of`, with a function for each exercise whose code calls one. Other exercises add nothing, so an

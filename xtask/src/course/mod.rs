@@ -219,6 +219,41 @@ pub struct Check {
     /// The name of the [`Stage`] that it belongs to, if its exercise has stages.
     #[serde(default)]
     pub stage: Option<String>,
+    /// The title, if the name does not say plainly what is tested. A name can't change, because tokens have it.
+    #[serde(default)]
+    pub title: Option<String>,
+    /// Whether the promise sums up the exercise. A bug of any stage can break it, so its own stage says nothing about a failure.
+    #[serde(default)]
+    pub sums_up: bool,
+    /// Whether the promise says something only about runs with a crash. A story without one then gets another title.
+    #[serde(default)]
+    pub about_crashes: bool,
+}
+
+impl Check {
+    /// What people call the check.
+    pub fn title(&self) -> String {
+        self.title.clone().unwrap_or_else(|| report::text::sentence(&self.name))
+    }
+}
+
+impl Exercise {
+    /// The check of this name.
+    pub fn check(&self, name: &str) -> Option<&Check> {
+        self.checks.iter().find(|check| check.name == name)
+    }
+
+    /// The title of a check, or of a sentence that a violation names.
+    pub fn title_of(&self, name: &str) -> String {
+        self.check(name).map_or_else(|| report::text::sentence(name), Check::title)
+    }
+
+    /// Gives these results the titles of their checks.
+    pub fn add_titles(&self, results: &mut [report::CheckResult]) {
+        for result in results {
+            result.title = self.check(&result.name).and_then(|check| check.title.clone());
+        }
+    }
 }
 
 impl Course {
@@ -299,8 +334,6 @@ pub fn page(chapter: &Chapter, exercise: Option<&Exercise>) -> String {
 mod tests {
     use std::collections::BTreeSet;
 
-    use report::text::{reworded_titles, sentence};
-
     use super::*;
 
     #[test]
@@ -312,14 +345,10 @@ mod tests {
     }
 
     #[test]
-    fn each_reworded_title_is_that_of_a_check_and_no_exercise_has_a_title_twice() {
+    fn no_exercise_has_a_title_twice() {
         let course = crate::Context::load().unwrap().course;
-        let exercises = || course.chapters.iter().flat_map(|chapter| &chapter.exercises);
-        for (name, _) in reworded_titles() {
-            assert!(exercises().flat_map(|it| &it.checks).any(|check| check.name == name), "no check is called {name}");
-        }
-        for exercise in exercises() {
-            let titles: BTreeSet<String> = exercise.checks.iter().map(|check| sentence(&check.name)).collect();
+        for exercise in course.chapters.iter().flat_map(|chapter| &chapter.exercises) {
+            let titles: BTreeSet<String> = exercise.checks.iter().map(Check::title).collect();
             assert_eq!(titles.len(), exercise.checks.len(), "{}", exercise.id);
         }
     }

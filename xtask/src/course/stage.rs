@@ -19,19 +19,6 @@ const HINTS: std::ops::RangeInclusive<usize> = 1..=3;
 /// How many hints an exercise without stages has.
 const HINTS_WITHOUT_STAGES: usize = 3;
 
-/// Phrases in the name of a promise that sums up an exercise. A bug of any stage can break such a promise, so its own stage
-/// says nothing about a failure. Released checks keep their names.
-const SUMMING_UP: [&str; 8] = [
-    "promise",
-    "every_history_is_",
-    "it_works_on_",
-    "the_layers_survive_",
-    "whatever_fails",
-    "after_the_last_fault",
-    "after_faults",
-    "when_all_trouble_is_over",
-];
-
 /// One step of an exercise. Its sentences are in the [contract](crate::course::contract), and each [`Check`] names its stage.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -122,7 +109,7 @@ impl Exercise {
 
     /// The stage that this check belongs to.
     pub fn stage_of(&self, check: &str) -> Option<Staged<'_>> {
-        self.stage(self.checks.iter().find(|it| it.name == check)?.stage.as_ref()?)
+        self.stage(self.check(check)?.stage.as_ref()?)
     }
 
     /// The stage that teaches a promise which this check has found broken: that of the promise, unless it comes later. A
@@ -131,7 +118,7 @@ impl Exercise {
         let found = self.stage_of(check).filter(|_| promise != WITHOUT_A_CRASH)?;
         let promised = self.stage_of(promise).filter(|promised| promised.number <= found.number);
         let (name, stage) = promised.map_or((check, found), |promised| (promise, promised));
-        (!SUMMING_UP.iter().any(|phrase| name.contains(phrase))).then_some(stage)
+        (!self.check(name)?.sums_up).then_some(stage)
     }
 
     /// What the failure of a check is about; none if the check has no stage.
@@ -272,13 +259,10 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn each_phrase_that_sums_up_is_in_the_name_of_a_check() {
-        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-        let course = crate::Course::load(root).unwrap();
-        let checks = || course.chapters.iter().flat_map(|it| &it.exercises).flat_map(|it| &it.checks);
-        for phrase in SUMMING_UP {
-            assert!(checks().any(|check| check.name.contains(phrase)), "{phrase}");
-        }
+    fn a_check_sums_up_because_it_says_so_and_not_because_of_its_name() {
+        let edited = |from, to| toml::from_str::<Exercise>(&STAGED.replace(from, to)).unwrap();
+        assert!(edited("points = 3", "points = 3, sums_up = true").stage_that_teaches("it_ends", "it_ends").is_none());
+        assert!(edited("it_ends", "every_promise").stage_that_teaches("every_promise", "every_promise").is_some());
     }
 
     #[test]

@@ -5,8 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use report::message::NoteKind;
-use report::{CheckResult, CheckStatus};
+use report::{CheckResult, CheckStatus, Note, NoteKind};
 
 use crate::course::scan::{is_word, tokens};
 
@@ -51,7 +50,7 @@ pub fn count(source: &str) -> usize {
 }
 
 /// A note for a learner who has begun and doesn't pass; `None` if no `todo!()` is left.
-pub fn note(source: &str, checks: &[CheckResult]) -> Option<String> {
+pub fn note(source: &str, checks: &[CheckResult]) -> Option<Note> {
     let functions = functions(source);
     if !functions.is_empty() {
         let name = |(name, lines): &(&str, Vec<usize>)| {
@@ -61,11 +60,11 @@ pub fn note(source: &str, checks: &[CheckResult]) -> Option<String> {
         let named: Vec<String> = functions.iter().take(NAMED).map(name).collect();
         let more = functions.len() - named.len();
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        return Some(format!("{} in {}{more}.", NoteKind::Unwritten, named.join(", ")));
+        return Some(NoteKind::Unwritten.says(format!("there is still a `todo!()` in {}{more}.", named.join(", "))));
     }
     // It is in a submodule, or made by a macro: the check that ran into it knows the location.
     let met = checks.iter().find(|check| check.status == CheckStatus::NotImplemented)?;
-    Some(format!("{} in the way: {}", NoteKind::Unwritten, met.message))
+    Some(NoteKind::Unwritten.says(format!("there is still a `todo!()` in the way: {}", met.message)))
 }
 
 #[cfg(test)]

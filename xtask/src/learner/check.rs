@@ -65,7 +65,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         let notes = habits::edited_solutions(context, &request);
         notes.iter().for_each(|note| meter.note(&show::note(context.paint, note)));
     }
-    let Graded { summary, unjudged, ungraded, .. } =
+    let Graded { summary, ungraded, .. } =
         work.grade_and_go_on(context, &meter, is_led.then_some(&earlier))?;
     meter.clear();
     if is_led {
@@ -78,26 +78,28 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
 
     let standing = (request.source == Source::Exercises).then(|| {
         let limited = followed.as_ref().map(|followed| followed.for_record(&request.selection, &summary, &earlier));
-        let recorded = unjudged.for_record(limited.unwrap_or_else(|| summary.clone()));
+        let recorded = limited.unwrap_or_else(|| summary.clone()).only_judged();
         let (standing, notes) = progress::record(&context.root, &context.course, &before, &recorded);
         notes.iter().for_each(|note| meter.note(note));
         Standing { ungraded, ..standing }
     });
     let on_a_syllabus = followed.as_ref().zip(standing.as_ref());
     if args.json {
+        let mut summary = summary.clone();
+        summary.exercises_mut().for_each(report::ExerciseResult::keep_documented_fields);
         stdout::print_json(&Json { summary: &summary, score: standing.as_ref().map(|standing| &standing.score) });
     } else {
         let show = |summary: &Summary| match on_a_syllabus {
             Some((followed, standing)) => show::summary_on_a_syllabus(context, &request, summary, standing, followed),
             None => show::summary(context, &request, summary, standing.as_ref()),
         };
-        stdout::print(&no_verdict::with_results(context, &summary, &unjudged, standing.as_ref(), show));
+        stdout::print(&no_verdict::with_results(context, &summary, standing.as_ref(), show));
     }
     if let Some((followed, standing)) = on_a_syllabus
         && targets.is_empty()
         && !args.all
     {
-        let is_judged = unjudged.without_verdict(&summary).is_empty();
+        let is_judged = summary.exercises().all(|result| result.why_not_judged().is_none());
         return Ok(Exit::passed(
             is_judged && Route::new(&context.course, Some(followed), &standing.now, &standing.sources).next().is_none(),
         ));

@@ -43,9 +43,9 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
             width,
             whole: false,
         };
-        let Graded { summary, unjudged, .. } = Work::read(context, &request).grade_and_go_on(context, &meter, None)?;
+        let Graded { summary, .. } = Work::read(context, &request).grade_and_go_on(context, &meter, None)?;
         meter.clear();
-        let notice = show::no_verdict::notice(context.paint, &summary, &unjudged);
+        let notice = show::no_verdict::notice(context.paint, &summary);
         notice.iter().for_each(|notice| stdout::print(notice));
         Ok(notice.is_none().then_some(summary))
     };

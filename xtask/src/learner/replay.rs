@@ -1,7 +1,6 @@
 //! `cargo xtask replay`: a failing run once more, with nothing folded.
 
-use report::message::{NoteKind, Undecided};
-use report::{CheckStatus, ExerciseResult};
+use report::{CheckStatus, ExerciseResult, NoteKind, Reason};
 
 use crate::build::sandbox;
 use crate::cli::ReplayArgs;
@@ -37,22 +36,22 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let width = Some(context.paint.columns().map_or(report::DRAWING_WIDTH, |_| grade::drawing_width(context)));
     let request = Request { own_log, replay, stories, width, whole: args.whole, ..Request::new(selection, source) };
     let meter = Meter::new();
-    let Graded { summary, unjudged, .. } = Work::read(context, &request).grade_and_go_on(context, &meter, None)?;
+    let Graded { summary, .. } = Work::read(context, &request).grade_and_go_on(context, &meter, None)?;
     meter.clear();
-    if let Some(notice) = show::no_verdict::notice(context.paint, &summary, &unjudged) {
+    if let Some(notice) = show::no_verdict::notice(context.paint, &summary) {
         stdout::print(&notice);
         return Ok(Exit::NotPassed);
     }
     let exercise = summary.exercises().next().expect("a check was selected, so there is a result");
-    if let Some(Undecided::TokenRefused(reason)) = exercise.checks.first().and_then(Undecided::of) {
+    if let Some(Reason::TokenRefused(reason)) = exercise.checks.first().and_then(|check| check.reason.as_ref()) {
         return Err(Failure::new(format!("`{}` can't be replayed: {reason}", intake::excerpt(token))));
     }
     if args.as_test && !exercise.checks.is_empty() {
         return print_test(context, &request, exercise, &meter);
     }
-    let old_token = exercise.notes.iter().find(|note| NoteKind::of(note) == Some(NoteKind::OldToken));
+    let old_token = exercise.note(NoteKind::OldToken);
     if let Some(note) = old_token {
-        stdout::print(&format!("{}\n\n", note.replace(". ", ".\n")));
+        stdout::print(&format!("{}\n\n", note.text.replace(". ", ".\n")));
     }
     let text = match exercise.checks.first() {
         Some(check) if check.status == CheckStatus::Holds => {
@@ -64,7 +63,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
             format!(
                 "{}: {}\n{diagram}\n{what} keeps the promise now.\n",
                 exercise.id,
-                report::text::sentence(&check.name)
+                check.title()
             )
         }
         Some(check) => show::story(context, exercise, check),
@@ -81,7 +80,7 @@ fn print_test(
     result: &ExerciseResult,
     meter: &Meter,
 ) -> Result<Exit, Failure> {
-    if result.notes.iter().any(|note| NoteKind::of(note) == Some(NoteKind::OldToken)) {
+    if result.note(NoteKind::OldToken).is_some() {
         return Err(Failure::new(
             "This token is from an earlier version of the course, so its run can't be printed reliably.\n\n\
              Replay it without --as-test, and use the token that is printed then.",

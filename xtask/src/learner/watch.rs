@@ -30,7 +30,7 @@ use crate::learner::habits;
 use crate::learner::{hint, list, reset, solution};
 use crate::show::guide::Pointer;
 use crate::show::{self, Body};
-use crate::supervise::grade::{self, Request, Unjudged};
+use crate::supervise::grade::{self, Request};
 use crate::supervise::prepare::Preparer;
 use crate::system::meter::Meter;
 use crate::system::{interrupt, wrap};
@@ -318,11 +318,11 @@ impl Watch<'_> {
     fn accept(&mut self) {
         let took = format!("{:.1} s", self.started.elapsed().as_secs_f64());
         match self.ended.take() {
-            Some(Ok(grade::Graded { summary, unjudged, ungraded, deep })) => {
+            Some(Ok(grade::Graded { summary, ungraded, deep })) => {
                 self.debugger.follow(Some(&summary));
                 let earlier = self.progress.clone();
-                let standing = Standing { earlier, ungraded, ..self.record(&summary, &unjudged) };
-                self.result = self.shown(&summary, &unjudged, &standing, &took);
+                let standing = Standing { earlier, ungraded, ..self.record(&summary) };
+                self.result = self.shown(&summary, &standing, &took);
                 if let Some(deep) = deep.filter(|_| self.goes_deep && self.scope == Scope::One) {
                     let id = self.model.exercise();
                     let source = self.sources.get(id).unwrap_or_default();
@@ -344,8 +344,8 @@ impl Watch<'_> {
     }
 
     fn pass(&mut self) {
-        let Some(Ok(grade::Graded { summary, unjudged, .. })) = self.ended.take() else { return };
-        self.record(&summary, &unjudged);
+        let Some(Ok(grade::Graded { summary, .. })) = self.ended.take() else { return };
+        self.record(&summary);
         for pair in summary.exercises().filter_map(|result| self.context.course.exercise(&result.id)) {
             let passes = self.context.paint.good(&format!("✓ {} passes. Well done!", pair.1.id));
             // It is read beside the next exercise, whose lesson the key shows.
@@ -355,8 +355,8 @@ impl Watch<'_> {
         }
     }
 
-    fn record(&mut self, summary: &Summary, unjudged: &Unjudged) -> Standing {
-        let summary = unjudged.for_record(self.for_record(summary));
+    fn record(&mut self, summary: &Summary) -> Standing {
+        let summary = self.for_record(summary).only_judged();
         let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, &summary);
         self.progress = standing.now.clone();
         self.recorded_sources = standing.sources.clone();

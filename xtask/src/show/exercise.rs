@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, StageResult, Style};
 
 use super::failure::{check_to_explain, failed_check, has_failed, lesson_line, with_failure};
@@ -50,7 +49,7 @@ pub(super) fn all_verdicts(context: &Context, exercise: &ExerciseResult) -> Stri
             }
             out.push('\n');
             for check in others[nth..].iter().filter(alike) {
-                let _ = writeln!(out, "  {}{}", sentence(&check.name), check_state(paint, check));
+                let _ = writeln!(out, "  {}{}", check.title(), check_state(paint, check));
             }
             out.push_str(&wrapped(paint, &undecided::explained(check).message, "    "));
         }
@@ -96,11 +95,11 @@ fn promise_line(paint: Paint, exercise: &ExerciseResult, check: &CheckResult) ->
         return format!(
             "  {} {}{}\n",
             paint.fault("!"),
-            sentence(&check.name),
+            check.title(),
             paint.fault("  broken in another check")
         );
     }
-    format!("  {} {}{}\n", check_mark(paint, check), sentence(&check.name), check_state(paint, check))
+    format!("  {} {}{}\n", check_mark(paint, check), check.title(), check_state(paint, check))
 }
 
 /// Whether some check that does not hold has seen the promise of this one break.

@@ -1,6 +1,5 @@
 //! Which failure of an exercise is reported, and its [`Story`] with the lines around it.
 
-use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult};
 
 use super::layout::labelled;
@@ -19,7 +18,7 @@ pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) 
 
 /// The line above a story that has no list of checks, and an empty line.
 pub(super) fn failed_check(paint: Paint, id: &str, check: &CheckResult) -> String {
-    let line = format!("{id}: the check “{}” does not pass", sentence(&check.name));
+    let line = format!("{id}: the check “{}” does not pass", check.title());
     labelled(paint, "", 2, &line).replacen(&format!("{id}:"), &paint.strong(&format!("{id}:")), 1) + "\n"
 }
 

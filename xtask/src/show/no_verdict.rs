@@ -7,21 +7,20 @@ use super::layout::wrapped;
 use super::notes::causes;
 use super::page::score;
 use crate::course::route::Route;
-use crate::supervise::grade::Unjudged;
 use crate::{Context, Paint};
 
 /// The exercises of a run that have no verdict, and why; none if there are no such exercises.
-pub fn notice(paint: Paint, summary: &Summary, unjudged: &Unjudged) -> Option<String> {
-    let open = unjudged.without_verdict(summary);
-    let paragraphs = open.chunk_by(|one, next| one.reason == next.reason).map(|alike| {
-        let ids = Vec::from_iter(alike.iter().map(|it| it.result.id.as_str())).join(", ");
+pub fn notice(paint: Paint, summary: &Summary) -> Option<String> {
+    let open = Vec::from_iter(summary.exercises().filter(|result| result.why_not_judged().is_some()));
+    let paragraphs = open.chunk_by(|one, next| one.why_not_judged() == next.why_not_judged()).map(|alike| {
+        let ids = Vec::from_iter(alike.iter().map(|it| it.id.as_str())).join(", ");
         let heading =
             wrapped(paint, &format!("{} {}", paint.strong(&format!("{ids}:")), paint.fault("not judged")), "");
-        let notes = alike.iter().flat_map(|it| it.result.notes.clone()).collect();
-        let mut together = ExerciseResult { notes, ..alike[0].result.clone() };
+        let notes = alike.iter().flat_map(|it| it.notes.clone()).collect();
+        let mut together = ExerciseResult { notes, ..alike[0].clone() };
         together.drop_repeated_notes();
         let notes = causes(paint, &together);
-        format!("{heading}{}\n{notes}", wrapped(paint, alike[0].reason, "  "))
+        format!("{heading}{}\n{notes}", wrapped(paint, together.why_not_judged().unwrap_or_default(), "  "))
     });
     paragraphs.reduce(|text, next| text + &next)
 }
@@ -30,15 +29,13 @@ pub fn notice(paint: Paint, summary: &Summary, unjudged: &Unjudged) -> Option<St
 pub fn with_results(
     context: &Context,
     summary: &Summary,
-    unjudged: &Unjudged,
     standing: Option<&Standing>,
     show: impl FnOnce(&Summary) -> String,
 ) -> String {
-    let Some(notice) = notice(context.paint, summary, unjudged) else { return show(summary) };
-    let open = unjudged.without_verdict(summary);
+    let Some(notice) = notice(context.paint, summary) else { return show(summary) };
     let mut judged = summary.clone();
     for chapter in &mut judged.chapters {
-        chapter.exercises.retain(|result| open.iter().all(|it| it.result.id != result.id));
+        chapter.exercises.retain(|result| result.why_not_judged().is_none());
     }
     judged.chapters.retain(|chapter| !chapter.exercises.is_empty());
     let kept = if standing.is_some() { PROGRESS_IS_KEPT } else { "" };

@@ -1,19 +1,18 @@
 //! The notes on an exercise, which change no verdict.
 
-use report::ExerciseResult;
-use report::message::NoteKind;
+use report::{ExerciseResult, Note, NoteKind};
 
 use super::layout::note;
 use crate::Paint;
 
 /// Whether a note only lists what any half-written code has. All others may name the cause of a failure.
-fn is_aside(note: &str) -> bool {
-    matches!(NoteKind::of(note), Some(NoteKind::Unwritten | NoteKind::Warnings))
+fn is_aside(note: &Note) -> bool {
+    matches!(note.kind, Some(NoteKind::Unwritten | NoteKind::Warnings))
 }
 
 /// The notes that may name the cause of a failure. They belong to its verdict.
 pub(super) fn cause_notes(exercise: &ExerciseResult) -> impl Iterator<Item = &str> {
-    exercise.notes.iter().map(String::as_str).filter(|note| !is_aside(note))
+    exercise.notes.iter().filter(|note| !is_aside(note)).map(|note| note.text.as_str())
 }
 
 /// The [`cause_notes`] of a result without a story.
@@ -23,5 +22,5 @@ pub(super) fn causes(paint: Paint, exercise: &ExerciseResult) -> String {
 
 /// The other notes.
 pub(super) fn asides(paint: Paint, exercise: &ExerciseResult) -> String {
-    exercise.notes.iter().filter(|it| is_aside(it)).map(|it| format!("\n{}", note(paint, it))).collect()
+    exercise.notes.iter().filter(|it| is_aside(it)).map(|it| format!("\n{}", note(paint, &it.text))).collect()
 }

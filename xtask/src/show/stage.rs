@@ -2,8 +2,6 @@
 
 use std::fmt::Write as _;
 
-use report::message::NoteKind;
-use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::exercise::check_mark;
@@ -183,11 +181,11 @@ impl<'a> StageView<'a> {
             (open, _) => format!("{open} of {all} checks fail in stage {number}"),
         };
         let mut out = format!("{} {count}\n", paint.strong(&format!("{}:", self.result.id)));
-        for name in open.iter().map(|check| &check.name) {
+        for (name, title) in open.iter().map(|check| (&check.name, check.title())) {
             let result = ran().find(|check| check.name == *name).filter(|_| !self.is_task());
             let mark = result.map_or_else(|| paint.dim("·"), |check| check_mark(paint, check));
             let is_shown = has_story && open.len() > 1 && self.failure().is_some_and(|check| check.name == *name);
-            let line = sentence(name) + if is_shown { " (shown below)" } else { "" };
+            let line = title + if is_shown { " (shown below)" } else { "" };
             out += &labelled(paint, "    ", 0, &line).replacen("    ", &format!("  {mark} "), 1);
         }
         out + &undecided::legend(paint, ran().filter(|_| !self.is_task()), self.failure())
@@ -254,5 +252,5 @@ impl<'a> StageView<'a> {
 }
 
 fn fails_in_a_found_run(result: &ExerciseResult) -> bool {
-    result.notes.iter().any(|note| NoteKind::of(note) == Some(NoteKind::FoundRun))
+    result.note(report::NoteKind::FoundRun).is_some()
 }

@@ -4,7 +4,7 @@
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::fmt::Write as _;
 
-use report::{CheckResult, Counterexample, Span, Style, Text, fine_print};
+use report::{CheckResult, Counterexample, Span, Style, Text};
 
 use super::layout::{labelled, prose};
 use super::verdict::Verdict;
@@ -156,7 +156,7 @@ impl<'a> Story<'a> {
 
     /// The item of the contract's fine print that decides the verdict, if there is one.
     fn fine_print(&self, example: &Counterexample) -> Option<String> {
-        let title = fine_print::referenced_title(&example.expected)?;
+        let title = example.fine_print.as_deref()?;
         let Story { context, id, .. } = self;
         let contract = Contract::read(&context.root, &context.course.exercise(id)?.0.id, id);
         let (number, item) = contract.item(title)?;

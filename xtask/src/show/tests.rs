@@ -294,7 +294,8 @@ mod stages {
             story.diagram = Text::plain(&format!("ms  client\n{}the end ◀", "a row\n".repeat(80)));
             let shorter = format!("ms  client\n⋮ 70 rows\n{}the end ◀", "a row\n".repeat(10));
             story.screen.shorter_diagrams = vec![Text::plain(&shorter)];
-            story.expected = report::fine_print::with_reference("a reply", "Keys");
+            story.expected = "a reply (fine print: Keys)".to_owned();
+            story.fine_print = Some("Keys".to_owned());
             if failed.contains(name) { check } else { CheckResult::new(*name, CheckStatus::Holds, "") }
         };
         let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };

@@ -35,17 +35,21 @@ impl Verdict {
             }
             None => None,
         };
-        let from = promised_in.map_or_else(String::new, |stage| format!(" from stage {}", stage.number));
         // A failure has one name: that of its check, which the list above and the page have too.
-        let name = sentence(&check.name);
-        let other_promise = Some(sentence(check.promise())).filter(|promise| *promise != name);
+        let name = check.title();
+        let promise = exercise.map_or_else(|| sentence(check.promise()), |exercise| exercise.title_of(check.promise()));
+        let is_another = check.promise() != check.name && promise != name;
+        let other_promise = is_another.then_some(promise);
+        let from = match promised_in {
+            Some(stage) if !is_another => format!(" from stage {}", stage.number),
+            _ => String::new(),
+        };
         let (mark, headline) = match check.status {
             CheckStatus::Panicked => ("✗ ", capitalised(what_happened(check))),
             CheckStatus::Undecided => ("? ", format!("Undecided: {name}")),
             CheckStatus::TimedOut => ("✗ ", format!("Timed out while checking: {name}")),
             CheckStatus::Aborted => ("✗ ", format!("Aborted while checking: {name}")),
-            _ if other_promise.is_some() => ("✗ ", format!("Failed check: {name}")),
-            _ => ("✗ ", format!("Broken promise{from}: {name}")),
+            _ => ("✗ ", format!("Failed check{from}: {name}")),
         };
         let colour = if check.status == CheckStatus::Undecided { Paint::fault } else { Paint::bad };
         let headline = without_ansi(&labelled(paint, mark, 0, &headline));

@@ -33,14 +33,12 @@ mod results;
 mod run;
 mod stop;
 pub mod ungraded;
-pub(crate) mod unjudged;
 
 use deep::DeepCheck;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};
 pub use request::{PIPE_COLUMNS, Request, drawing_width};
 pub use results::{result_with_checks, result_without_checks, stages};
-pub use unjudged::Unjudged;
 
 /// Grades what was asked for.
 ///
@@ -127,12 +125,10 @@ impl<'c> Work<'c> {
         let due = entries.iter().filter(|_| request.uses_found_runs()).map(|entry| found::Due::read(context, entry));
         let due = Vec::from_iter(due);
         let outcomes = run::run(context, request, &entries, meter)?;
-        let unjudged = Unjudged::of(&entries, &outcomes);
         let mut summary = results::summary(context, &chapters, outcomes);
         stories::name_pages(context, &mut summary);
-        let results = summary.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises);
         let mut due = due.into_iter();
-        for (entry, result) in entries.iter().zip(results) {
+        for (entry, result) in entries.iter().zip(summary.exercises_mut()) {
             due.next().into_iter().for_each(|due| due.settle(context, request, entry, result));
             result.drop_repeated_notes();
         }
@@ -152,7 +148,7 @@ impl<'c> Work<'c> {
             [only] if passes => DeepCheck::new(context, request, only, &summary, programs),
             _ => None,
         };
-        Ok(Graded { summary, unjudged, ungraded, deep })
+        Ok(Graded { summary, ungraded, deep })
     }
 }
 
@@ -161,8 +157,6 @@ impl<'c> Work<'c> {
 pub struct Graded {
     /// The verdicts.
     pub summary: Summary,
-    /// The results among them that say nothing about the code.
-    pub unjudged: Unjudged,
     /// What was found out for no points.
     pub ungraded: Vec<Ungraded>,
     /// The program for a deep check, if one exercise was asked for and passes.

@@ -84,15 +84,13 @@ pub struct Outcome {
     /// Names of checks that the program ran although they are not listed.
     pub unlisted: BTreeSet<String>,
     /// Things worth saying that change no verdict.
-    pub notes: BTreeSet<String>,
+    pub notes: BTreeSet<report::Note>,
     /// The last position of a run that was slow. Unlike all else, it depends on the speed of the machine.
     pub slow_run: Option<SlowRun>,
     /// What the program said if it was not built correctly.
     pub misbuilt: Option<String>,
     /// What prevented a verdict, if it was not the learner's code. Such a check is undecided.
     pub fault: Option<String>,
-    /// The checks that are undecided because they were not run to their end, so that they say nothing about the code.
-    pub unjudged: BTreeSet<String>,
     /// The result of a play, or why it was refused, if the job was a play.
     pub played: Option<Result<Answer, String>>,
     /// What each scenario has found by itself, if the job asked for that.
@@ -244,8 +242,7 @@ impl<'w> State<'w> {
     /// Ends a check without a verdict, unless it has one.
     fn give_up(&mut self, check: &str, message: &str) {
         if !self.results.contains_key(check) {
-            self.outcome.unjudged.insert(check.to_owned());
-            self.record(CheckResult::new(check, CheckStatus::Undecided, message));
+            self.record(CheckResult::new(check, CheckStatus::Undecided, message).because(report::Reason::NotJudged));
         }
     }
 

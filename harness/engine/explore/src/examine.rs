@@ -53,9 +53,9 @@ pub enum Finding {
     /// The promise was broken twice in the same way. The schedule is shrunk.
     Broken(Violation, Failure),
     /// The code under test panicked twice. The schedule is shrunk.
-    Panicked(String, Failure),
+    Panicked(report::Panic, Failure),
     /// The code under test is a `todo!()`.
-    NotImplemented(String),
+    NotImplemented(report::Panic),
     /// The named evidence did not occur in any schedule, so the promise was not tested.
     NoEvidence(&'static str),
     /// Two runs of this schedule differ.

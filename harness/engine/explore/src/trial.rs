@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use report::Text;
+use report::{Panic, Text};
 use report::token::Lowered;
 use sim::crash_point::CrashPoint;
 use sim::{EventId, Lane, NodeId, Seed, Trace};
@@ -156,13 +156,18 @@ pub enum Outcome {
     Kept,
     /// The promise was broken.
     Broken(Violation),
-    /// The code under test panicked: the message and its location.
-    Panicked(String),
-    /// The code under test is a `todo!()`: its message.
-    NotImplemented(String),
+    /// The code under test panicked.
+    Panicked(Panic),
+    /// The code under test has reached a `todo!()`.
+    NotImplemented(Panic),
 }
 
 impl Outcome {
+    /// The outcome of a run that ends with this panic.
+    pub fn of_panic(panic: Panic) -> Outcome {
+        if panic.is_todo() { Outcome::NotImplemented(panic) } else { Outcome::Panicked(panic) }
+    }
+
     /// Whether it is a violation that is no [good example](Experiment::is_good_example).
     pub(crate) fn is_poor_example(&self, experiment: &impl Experiment) -> bool {
         matches!(self, Outcome::Broken(violation) if !experiment.is_good_example(violation))
@@ -195,6 +200,10 @@ pub struct Violation {
     pub remark: Option<Box<Remark>>,
     /// The promise whose sentence is broken, where a rule tests those of several.
     pub promise: Option<&'static str>,
+    /// The title of the item of the contract's fine print that the violation depends on.
+    pub fine_print: Option<&'static str>,
+    /// Whether the sentence says which layer of an exercise with layers may be the cause.
+    pub names_a_layer: bool,
 }
 
 /// Whether a promise was kept, and otherwise how it was broken.
@@ -240,8 +249,13 @@ impl PartialEq for Intervals {
 impl Violation {
     /// Says that the violation depends on the item of the contract's fine print that has this title. The report quotes
     /// it.
-    pub fn by_fine_print(self, title: &str) -> Self {
-        Violation { expected: report::fine_print::with_reference(&self.expected, title), ..self }
+    pub fn by_fine_print(self, title: &'static str) -> Self {
+        Violation { expected: format!("{} (fine print: {title})", self.expected), fine_print: Some(title), ..self }
+    }
+
+    /// The node that the violation blames, if it [names](Violation::about) any.
+    pub fn blamed(&self) -> Option<NodeId> {
+        self.nodes.first().copied()
     }
 
     /// Says that the violation is one of the promise with this name, whichever check has found it. That becomes the

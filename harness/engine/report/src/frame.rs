@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::coverage::Searched;
+use crate::note::Note;
 use crate::play::Answer;
 use crate::probe::{Flaw, Probe};
 use crate::terminal::{is_unsafe, sanitize};
@@ -56,7 +57,7 @@ pub enum Frame {
     /// All runs of a check are over. The remaining time is spent on drawing, and does not count against the learner.
     Drawing,
     /// A remark about the exercise that changes no verdict.
-    Note(String),
+    Note(Note),
     /// There can be no verdict, for a reason outside the learner's code, such as a process that the system would not
     /// start. The grading process ends.
     Fault(String),
@@ -297,7 +298,7 @@ mod tests {
             };
             let result = CheckResult::new("check", CheckStatus::Panicked, text);
             let result = CheckResult { counterexample: Some(story), schedules: u64::MAX, ..result };
-            [Frame::Finished(Box::new(result)), Frame::Note(text.to_owned()), Frame::Played(Err(text.to_owned()))]
+            [Frame::Finished(Box::new(result)), Frame::Note(text.into()), Frame::Played(Err(text.to_owned()))]
         };
         let sent = frames("a\u{1b}[2Jb\u{9b}\u{202e}").map(|frame| frame.encode("n0")).concat();
         assert_eq!(decode(&sent), frames("ab\u{fffd}\u{fffd}").map(Line::Frame));

@@ -9,10 +9,10 @@
 //! - [`summary`]: the whole run, `faultlines/check/v1` ([`Summary`]).
 //! - [`coverage`]: what a search has left out.
 //! - [`debug_text`]: the fields in the `Debug` text of a learner's value.
-//! - [`fine_print`]: how a failure names the fine print that it depends on.
 //! - [`found`]: the failing runs that a check repeats until they pass.
 //! - [`frame`]: how a running check reports to the process that watches it ([`frame::Frame`]).
-//! - [`message`]: the messages and notes that a program has to recognise.
+//! - [`note`]: a remark on an exercise that changes no verdict.
+//! - [`panic`](mod@panic): a panic of the code under test, and its place.
 //! - [`picture`]: how a page draws what a contract exposes of a node.
 //! - [`play`]: the moves of a person who steers a run, and their results.
 //! - [`probe`]: what each scenario finds by itself.
@@ -27,35 +27,17 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 //!
-//! # Text that is a format
+//! # Text is made last
 //!
-//! Data is typed until it is shown. But the JSON of `check`, stored results, traces and `Violation` have only text for
-//! some things, and their Rust types can't get a field without breaking code that builds them. These are the main
-//! places that read such text, so mind them when you reword it:
-//!
-//! - `report::fine_print` reads the item of the fine print, at the end of `expected`.
-//! - `report::message` writes and reads the kind of an exercise's note, why a check is undecided, and the place of a
-//!   panic. No other module has those words.
-//! - `harness::tell::mentions` reads the nodes and times that the sentence of a violation mentions, so that the diagram
-//!   shows them. That is only for an exercise without `with_typed_violations`: an instructor's, or one of ours whose
-//!   verdicts name nodes that have no event to cite.
-//! - `class::slips` reads the line of a compiler error, and of the refusal of `unsafe`, from stored results.
-//! - `xtask::course::stage` recognises a promise that a bug of any stage can break by phrases in its name. Released
-//!   names never change.
-//! - `class::oral::step` and `scene.js` of `play` recognise the event of a timer by the prefix `timer`.
-//! - `sim::Trace::record_late_copies` recognises a late copy of a request by the start of its label, which the
-//!   exercise declares as `LATE_COPY_PREFIX`.
-//! - `drawings.js` of `play` finds the keys of a transaction in the note of its request. The `words`, `shows` and
-//!   similar settings of a lesson's examples quote notes too.
-//! - `render::diagram::lane_names` recognises a node by a lane's name such as `n1`.
-//! - The `world` of an async exercise recognises a service by a lane's name such as `bank`.
+//! Whatever a program needs to know about a result is a field, so any sentence can be reworded. The JSON of `check` and
+//! `grade` has only the [documented](ExerciseResult::keep_documented_fields) fields.
 
 pub mod coverage;
 pub mod debug_text;
-pub mod fine_print;
 pub mod found;
 pub mod frame;
-pub mod message;
+pub mod note;
+pub mod panic;
 pub mod picture;
 pub mod play;
 pub mod probe;
@@ -68,15 +50,14 @@ pub mod trail;
 pub mod ungraded;
 pub mod verdict;
 
+pub use note::{Note, NoteKind};
+pub use panic::{Panic, Place};
 pub use summary::{ChapterResult, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 pub use text::{Span, Style, Text};
-pub use verdict::{CheckResult, CheckStatus, Counterexample, Screen, UNDECIDED};
+pub use verdict::{CheckResult, CheckStatus, Counterexample, Reason, Screen, UNDECIDED};
 
 /// The default seed from which schedules are generated. Everybody is judged with it.
 pub const DEFAULT_SEED: u64 = 1;
 
 /// The maximum number of columns of a diagram or another drawing in a story. Only a narrower terminal gets fewer.
 pub const DRAWING_WIDTH: usize = 100;
-
-/// The beginning of the note that a replay gets if its token does not fit the schedules of this version.
-pub const OLD_TOKEN: &str = "This token was made by another version of the course";

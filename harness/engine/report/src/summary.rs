@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::note::{Note, NoteKind};
 use crate::verdict::{CheckResult, CheckStatus};
 
 /// The schema name in the JSON.
@@ -34,6 +35,27 @@ impl Summary {
     /// Every exercise of the run.
     pub fn exercises(&self) -> impl Iterator<Item = &ExerciseResult> {
         self.chapters.iter().flat_map(|chapter| &chapter.exercises)
+    }
+
+    /// Every exercise of the run, to be changed.
+    pub fn exercises_mut(&mut self) -> impl Iterator<Item = &mut ExerciseResult> {
+        self.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises)
+    }
+
+    /// The summary as if only its judged checks had been asked for. A learner's progress gets this, so that an exercise
+    /// keeps its status and its points when the machine fails.
+    pub fn only_judged(mut self) -> Summary {
+        for chapter in &mut self.chapters {
+            chapter.exercises.retain_mut(|result| {
+                if result.checks.iter().all(CheckResult::is_judged) {
+                    return !result.is_unreadable;
+                }
+                result.checks.retain(CheckResult::is_judged);
+                result.points = Points::default();
+                !result.checks.is_empty()
+            });
+        }
+        self
     }
 }
 
@@ -103,12 +125,41 @@ pub struct ExerciseResult {
     /// rustc's messages, or why the file can't be read; empty when it compiles.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub compiler: String,
+    /// Whether the system does not give out a file of the exercise, so that nothing was judged.
+    #[serde(skip)]
+    pub is_unreadable: bool,
     /// Remarks that change no verdict, for example about a call that blocks the simulated world.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
 }
 
 impl ExerciseResult {
+    /// What has prevented a verdict, if the exercise is not known to pass although none of its checks has failed.
+    pub fn why_not_judged(&self) -> Option<&str> {
+        if self.is_unreadable {
+            return Some(&self.compiler);
+        }
+        let has_failed = |it: &CheckResult| it.is_judged() && !it.holds() && it.status != CheckStatus::NotImplemented;
+        if self.status == ExerciseStatus::NotStarted || self.checks.iter().any(has_failed) {
+            return None;
+        }
+        Some(&self.checks.iter().find(|check| !check.is_judged())?.message)
+    }
+
+    /// The first note of this kind.
+    pub fn note(&self, kind: NoteKind) -> Option<&Note> {
+        self.notes.iter().find(|note| note.kind == Some(kind))
+    }
+
+    /// Drops the fields that only our own programs read. The texts say the same, and are what the JSON is known to have.
+    pub fn keep_documented_fields(&mut self) {
+        self.notes.iter_mut().for_each(|note| note.kind = None);
+        for check in &mut self.checks {
+            check.reason = None;
+            check.counterexample.iter_mut().for_each(|example| example.fine_print = None);
+        }
+    }
+
     /// Keeps only the first of equal notes. Several checks, or several steps of grading, may have the same to say.
     pub fn drop_repeated_notes(&mut self) {
         let mut seen = std::collections::BTreeSet::new();
@@ -185,6 +236,7 @@ mod tests {
             checks: statuses.iter().copied().map(result).collect(),
             stages: Vec::new(),
             compiler: String::new(),
+            is_unreadable: false,
             notes: Vec::new(),
         };
         use CheckStatus::{NotImplemented, Violated};

@@ -80,17 +80,8 @@ impl Text {
     }
 }
 
-/// The checks that have a title other than their name, each with that title.
-pub fn reworded_titles() -> impl Iterator<Item = (&'static str, &'static str)> {
-    include_str!("titles.txt").lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once(" = "))
-}
-
-/// The title of a promise or a check. `a_lost_request_is_retried` becomes "A lost request is retried", unless it is
-/// among the [`reworded_titles`].
+/// The title of a check that has been given none: `a_lost_request_is_retried` becomes "A lost request is retried".
 pub fn sentence(name: &str) -> String {
-    if let Some((_, title)) = reworded_titles().find(|(reworded, _)| *reworded == name) {
-        return title.to_owned();
-    }
     let words = name.replace('_', " ");
     let mut rest = words.chars();
     match rest.next() {
@@ -143,11 +134,6 @@ mod tests {
         assert_eq!(sentence("a_lost_request_is_retried"), "A lost request is retried");
         assert_eq!(sentence("élan_vital"), "Élan vital");
         assert_eq!(sentence(""), "");
-    }
-
-    #[test]
-    fn a_figurative_name_gets_its_plain_title() {
-        assert_eq!(sentence("calm_weather_costs_few_messages"), "Without faults, few messages are sent");
     }
 
     #[test]

@@ -5,7 +5,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::text::Text;
+use crate::panic::Panic;
+use crate::text::{Text, sentence};
 
 /// The explanation of [`CheckStatus::Undecided`] for learners. The message of the check says why it could not tell.
 pub const UNDECIDED: &str =
@@ -46,13 +47,46 @@ impl CheckStatus {
     }
 }
 
+/// Why a check has its status, where a command acts on that.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Reason {
+    /// The check was not run to its end, so its result says nothing about the code.
+    NotJudged,
+    /// The token to replay was refused, for this reason. That says nothing about the code either.
+    TokenRefused(String),
+    /// Two runs of one schedule differed.
+    NotDeterministic,
+    /// The code has panicked, or has reached a `todo!()`.
+    Panic(Panic),
+    /// A rule of an exercise with layers has failed, and its message says which layer may be the cause.
+    InALayer,
+}
+
+/// The message for [`Reason::NotDeterministic`]. `suspects` are the lines that are the likely cause, if any are known.
+pub fn not_deterministic(suspects: Option<&str>) -> String {
+    let suspects = suspects.map_or_else(String::new, |lines| format!("Look first at {lines}. "));
+    format!(
+        "Your code behaved differently when the same schedule was run a second time, so no verdict could be trusted. \
+         {suspects}Usual causes: std::time::Instant or SystemTime (use tokio::time::Instant, or in a process the clocks of its \
+         context), rand::rng() or another unseeded source (use the generator that was handed to you), threads and \
+         spawn_blocking, the hash tables of another crate, a static that changes (only `cargo xtask` gives each node its own)."
+    )
+}
+
 /// The result of one check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckResult {
     /// The promise, as an identifier: `a_lost_request_is_retried`.
     pub name: String,
+    /// The title in `exercise.toml`, if the check has one there. A command that has the course at hand fills it in.
+    #[serde(skip)]
+    pub title: Option<String>,
     /// The verdict.
     pub status: CheckStatus,
+    /// Why it has that status, where a command acts on that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Reason>,
     /// How many schedules were run, not counting the runs for shrinking and confirming.
     pub schedules: u64,
     /// Real time spent, in milliseconds. The only field that differs between two runs of the same code.
@@ -78,7 +112,9 @@ impl CheckResult {
     pub fn new(name: impl Into<String>, status: CheckStatus, message: impl Into<String>) -> Self {
         CheckResult {
             name: name.into(),
+            title: None,
             status,
+            reason: None,
             schedules: 0,
             millis: 0,
             message: message.into(),
@@ -87,6 +123,26 @@ impl CheckResult {
             page: None,
             printed: String::new(),
         }
+    }
+
+    /// The same result, with this reason.
+    pub fn because(self, reason: Reason) -> Self {
+        CheckResult { reason: Some(reason), ..self }
+    }
+
+    /// What people call the check.
+    pub fn title(&self) -> String {
+        self.title.clone().unwrap_or_else(|| sentence(&self.name))
+    }
+
+    /// The panic or the `todo!()` that has ended the check.
+    pub fn panic(&self) -> Option<&Panic> {
+        if let Some(Reason::Panic(panic)) = &self.reason { Some(panic) } else { None }
+    }
+
+    /// Whether the check was run to its end.
+    pub fn is_judged(&self) -> bool {
+        self.reason != Some(Reason::NotJudged)
     }
 
     /// The name of the promise whose sentence is broken. A check may count the runs of other promises, and a rule may test
@@ -115,6 +171,9 @@ pub struct Counterexample {
     pub happened: String,
     /// The required behaviour, in full.
     pub expected: String,
+    /// The title of the item of the contract's fine print that the failure depends on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fine_print: Option<String>,
     /// The observed behaviour, in full.
     pub actual: String,
     /// The faults and workload steps that are needed for the failure, described for the learner. None of them can be
@@ -136,14 +195,14 @@ pub struct Counterexample {
     pub screen: Screen,
 }
 
-/// The [promise](Screen::promise) of a story that has no crash, although its check is named after crashes. The bug is
+/// The [promise](Screen::promise) of a story that has no crash, although its promise is about crashes. The bug is
 /// then in the code for any stage.
 pub const WITHOUT_A_CRASH: &str = "The promises hold even without a crash";
 
 /// The parts of a story that only a screen needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Screen {
-    /// The name of the promise whose sentence is broken, if the rule that found it says so.
+    /// The name of the promise whose sentence is broken, if one is.
     pub promise: Option<String>,
     /// How many events the run has up to the failure.
     pub events: u32,

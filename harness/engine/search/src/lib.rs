@@ -233,8 +233,7 @@ fn outcome_of(
     let schedule = RunId::Spelled(steps);
     let failure = Failure { schedule, entries: record.entries, entries_before, trace: record.trace };
     let outcome = match (panic, record.violation) {
-        (Some(panic), _) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
-        (Some(panic), _) => Outcome::Panicked(panic.describe()),
+        (Some(panic), _) => Outcome::of_panic(panic.clone()),
         (None, Some(violation)) => Outcome::Broken(violation),
         (None, None) => Outcome::Kept,
     };

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use explore::{Gap, Violation};
-use harness::tell::{BOUNDED_WORK, first_node_named_in};
+use harness::tell::BOUNDED_WORK;
 use sim::choice::mix;
 use sim::trace::EventId;
 use sim::{Lane, Limits, NodeId, Trace};
@@ -204,9 +204,7 @@ impl Replayer<'_> {
             // An endless run is no node's missed deadline, whatever the rule is waiting for.
             let is_overdue = violation.promise != Some(BOUNDED_WORK);
             let blamed = if is_overdue { self.model.blamed(self.rule_state) } else { None };
-            // Only an instructor's rule may name a node in its sentence without blaming it.
-            let blamed = blamed.or_else(|| first_node_named_in(&violation.happened, self.nodes.len()));
-            let blamed = blamed.map_or(Lane::WORLD, |node| lane(node.index() as u8));
+            let blamed = blamed.or(violation.blamed()).map_or(Lane::WORLD, Lane::from);
             let remark = self.record.trace.insert_missed_deadline(by_us, blamed, "time is up");
             self.record.violation = Some(violation.at(remark).with_remark_at_us(by_us, blamed, "time is up"));
         }

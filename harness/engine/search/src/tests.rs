@@ -79,7 +79,7 @@ fn find(engine: impl SearchEngine) -> Option<(String, Vec<String>)> {
     let (happened, failure) = match &finding {
         Finding::Holds => return None,
         Finding::Broken(violation, failure) => (violation.happened.clone(), failure),
-        Finding::Panicked(panic, failure) => (panic.clone(), failure),
+        Finding::Panicked(panic, failure) => (panic.to_string(), failure),
         other => panic!("{other:?}"),
     };
     let RunId::Spelled(steps) = &failure.schedule else { panic!("what is found is spelled out") };

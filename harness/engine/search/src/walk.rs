@@ -86,7 +86,7 @@ pub trait Oracle: Clone + Default + 'static {
     fn settled(&self, disks: &[usize]) -> Result<(), Blame>;
 
     /// The nodes that the violation of [`settled`](Oracle::settled) speaks of. The story ends at the last event of any
-    /// of them. Without this, it ends at the first node that the violation's sentence names.
+    /// of them. Without this, it ends at the first node that the violation is about.
     fn blamed(&self, _disks: &[usize]) -> Vec<u8> {
         Vec::new()
     }

@@ -127,7 +127,7 @@ impl Conditions {
         });
         let happened = match (panics.first(), holds) {
             _ if is_blind => return Ok(read),
-            (Some(panic), _) => format!("the condition \"{name}\" has panicked: {}", panic.describe()),
+            (Some(panic), _) => format!("the condition \"{name}\" has panicked: {panic}"),
             (None, Some(false)) if expectation != Expectation::Sometimes => format!("\"{name}\" is false"),
             _ => return Ok(read),
         };

@@ -124,7 +124,7 @@ async fn run(options: &Options, spec: RealRunSpec) -> Result<bool, RunError> {
     let mut cluster = Cluster::start(options, places, &members, order).await?;
     match (options.load, spec.store) {
         (Some(load), Some(store)) => load::run_store_load(&mut cluster, store.values, load, options).await,
-        (Some(load), None) => load::run_menu_load(&mut cluster, client, &spec.timed, load, options).await,
+        (Some(load), None) => load::run_menu_load(&mut cluster, client, &spec, load, options).await,
         (None, store) => console::run(&mut cluster, client, store, typed).await.map(|()| true),
     }
 }

@@ -160,7 +160,7 @@ pub fn specimen_problems(specimen: &Specimen, specimen_result: &SpecimenResult) 
                 mutant_problem(mutant, outcome).into_iter().chain(survives(mutant, outcome)).collect()
             }
         };
-        let found = found.into_iter().chain(outcome.notes.iter().cloned());
+        let found = found.into_iter().chain(outcome.notes.iter().map(ToString::to_string));
         problems.extend(found.map(|problem| format!("{title}{when}: {problem}")));
     }
     if specimen.kind == Kind::Solution {

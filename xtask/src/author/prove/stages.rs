@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use report::{CheckResult, CheckStatus, fine_print};
+use report::{CheckResult, CheckStatus};
 
 use super::SpecimenResult;
 use super::judge::describe;
@@ -106,7 +106,7 @@ fn of_mutant(exercise: &Exercise, mutant: &Mutant, contract: &Contract, outcome:
     let cited = outcome
         .checks
         .iter()
-        .filter_map(|check| fine_print::referenced_title(&check.counterexample.as_ref()?.expected));
+        .filter_map(|check| check.counterexample.as_ref()?.fine_print.as_deref());
     let unknown = cited.filter(|title| contract.item(title).is_none());
     early
         .into_iter()
@@ -222,10 +222,10 @@ mod tests {
 
     #[test]
     fn a_story_cites_only_fine_print_that_exists() {
-        let problems = |title| {
+        let problems = |title: &str| {
             let mut outcome = failing(&["it_ends"]);
-            let expected = fine_print::with_reference("an end", title);
-            outcome.checks[2].counterexample = Some(Counterexample { expected, ..Counterexample::default() });
+            let fine_print = Some(title.to_owned());
+            outcome.checks[2].counterexample = Some(Counterexample { fine_print, ..Counterexample::default() });
             of_mutant(&staged(), &mutant("it_ends"), &Contract::of(SOURCE), &outcome).len()
         };
         assert_eq!((problems("The deadline"), problems("Deadlines")), (0, 1));

@@ -15,7 +15,7 @@ use super::model::View;
 use super::{Shown, Watch};
 use crate::show::deep;
 use crate::supervise::grade::deep::{Control, Coverage, DeepCheck, Ending};
-use crate::supervise::grade::{Graded, Unjudged};
+use crate::supervise::grade::Graded;
 use crate::system::interrupt;
 use crate::{Context, Failure};
 
@@ -125,8 +125,7 @@ impl Watch<'_> {
         match self.background.poll(now_ms) {
             Some(News::Bug(summary)) => {
                 self.model.refute();
-                let unjudged = Unjudged::default();
-                self.ended = Some(Ok(Graded { summary, unjudged, ungraded: Vec::new(), deep: None }));
+                self.ended = Some(Ok(Graded { summary, ungraded: Vec::new(), deep: None }));
                 self.accept();
                 self.draw()
             }

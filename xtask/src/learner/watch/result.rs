@@ -9,7 +9,6 @@ use crate::course::lookup::Pair;
 use crate::course::progress::Standing;
 use crate::show::guide::{self, Pointer};
 use crate::show::{self, Body, StageView, no_verdict};
-use crate::supervise::grade::Unjudged;
 
 /// How many lines of the compiler's messages are shown.
 const COMPILER_LINES: usize = 40;
@@ -35,10 +34,10 @@ impl Shown {
 }
 
 impl Watch<'_> {
-    pub(super) fn shown(&self, summary: &Summary, unjudged: &Unjudged, standing: &Standing, took: &str) -> Shown {
+    pub(super) fn shown(&self, summary: &Summary, standing: &Standing, took: &str) -> Shown {
         let paint = self.context.paint;
         if let (Scope::One, Some(only)) = (self.scope, summary.exercises().next()) {
-            if let Some(notice) = no_verdict::notice(paint, summary, unjudged) {
+            if let Some(notice) = no_verdict::notice(paint, summary) {
                 return Shown::new(paint.fault("The check has no verdict."), notice + no_verdict::PROGRESS_IS_KEPT);
             }
             let ungraded = show::ungraded::text(paint, &standing.ungraded);
@@ -71,7 +70,7 @@ impl Watch<'_> {
             Some(followed) => show::summary_on_a_syllabus(&self.context, &request, summary, standing, followed),
             None => show::summary(&self.context, &request, summary, Some(standing)),
         };
-        let body = no_verdict::with_results(&self.context, summary, unjudged, Some(standing), show);
+        let body = no_verdict::with_results(&self.context, summary, Some(standing), show);
         // Like a terminal after `check`, the page shows the end.
         let (above, last) = body.trim_end().rsplit_once('\n').unwrap_or(("", &body));
         Shown::new(status, Body { verdict: last.to_owned(), ..Body::from(format!("{above}\n")) })

@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use report::text::sentence;
 
 use super::links::Scope;
 use super::medium::Medium;
@@ -111,7 +110,7 @@ pub(super) fn stage(medium: Medium, scope: Scope<'_>, stage: Staged<'_>) -> Resu
     let worth = format!("What is checked, for {} of {}", stage.points(), points(stage.exercise.points()));
     let _ = writeln!(text, "{}\n", medium.caption(&worth));
     for check in stage.checks() {
-        let _ = writeln!(text, "- {} ({})", sentence(&check.name), points(check.points));
+        let _ = writeln!(text, "- {} ({})", check.title(), points(check.points));
     }
     if let Some(lines) = stage.stage.lines {
         let _ = writeln!(

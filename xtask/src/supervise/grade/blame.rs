@@ -4,19 +4,20 @@
 //! that the simulator stops, the harness names both files. A run that hangs, aborts or is not deterministic gets them here,
 //! and so does one that is stopped before any node has shown its log.
 
-use report::message::Undecided;
-use report::{CheckResult, CheckStatus};
+use report::{CheckResult, CheckStatus, Panic, Reason};
 
 use crate::course::Layers;
 
 /// Adds both files, and the reason for naming both, to a failure that names neither.
 pub(crate) fn name_both_layers(layers: &Layers, check: &mut CheckResult) {
     let [log, store] = [&layers.log, &layers.store].map(|id| format!("{id}.rs"));
-    let is_named = [&log, &store].into_iter().any(|file| check.message.contains(file));
+    let is_named = match &check.reason {
+        Some(Reason::Panic(Panic { place: Some(place), .. })) => [&log, &store].iter().any(|it| place.file.ends_with(*it)),
+        reason => *reason == Some(Reason::InALayer),
+    };
     let Some(reason) = reason(check).filter(|_| !is_named) else { return };
     let either = format!("in the log ({log}) or in the store ({store})");
     let told = match check.status {
-        // The location of a panic has to stay at the end of its message.
         CheckStatus::Panicked => {
             format!("{either}, which the check can't tell apart because {reason}: {}", check.message)
         }
@@ -39,7 +40,7 @@ pub(crate) fn name_both_layers(layers: &Layers, check: &mut CheckResult) {
 fn reason(check: &CheckResult) -> Option<&'static str> {
     match check.status {
         CheckStatus::Holds | CheckStatus::NotImplemented => None,
-        CheckStatus::Undecided if matches!(Undecided::of(check), Some(Undecided::TokenRefused(_))) => None,
+        CheckStatus::Undecided if matches!(check.reason, Some(Reason::TokenRefused(_))) => None,
         CheckStatus::Undecided => Some("it sees the two layers only together"),
         CheckStatus::Violated => Some("the run was stopped before either layer could be judged"),
         CheckStatus::Panicked => Some("the panic is at a line of neither file"),
@@ -57,13 +58,14 @@ mod tests {
     use crate::supervise::grade::result_with_checks;
 
     /// The result of the exercise's first check, if the grading program reports this.
-    fn result(id: &str, status: CheckStatus, message: &str, fault: Option<&str>) -> CheckResult {
+    fn result(id: &str, status: CheckStatus, reason: Option<Reason>, fault: Option<&str>) -> CheckResult {
+        let message = "it did not stop";
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let course = Course::load(&root).expect("our own course.toml is well-formed");
         let selection = target::select(&course, &[id.to_owned()]).unwrap();
         let wanted = &selection.chapters[0].exercises[0];
         let counterexample = Some(Counterexample { happened: message.to_owned(), ..Counterexample::default() });
-        let checks = vec![CheckResult { counterexample, ..CheckResult::new(wanted.checks[0], status, message) }];
+        let checks = vec![CheckResult { counterexample, reason, ..CheckResult::new(wanted.checks[0], status, message) }];
         let outcome = Outcome { checks, fault: fault.map(str::to_owned), ..Outcome::default() };
         result_with_checks(wanted, "", true, outcome).checks.remove(0)
     }
@@ -73,7 +75,7 @@ mod tests {
         use CheckStatus::{Aborted, Panicked, TimedOut, Undecided, Violated};
         for (id, store) in [("own_kv", "replicated_kv.rs"), ("own_store", "coherent_store.rs")] {
             for status in [Violated, Panicked, TimedOut, Aborted, Undecided] {
-                let check = result(id, status, "it did not stop", None);
+                let check = result(id, status, None, None);
                 let files = format!("in the log (raft_snapshot.rs) or in the store ({store})");
                 assert!(check.message.starts_with(&files) && check.message.contains(" because "), "{}", check.message);
                 assert_eq!((check.status, check.counterexample.unwrap().happened), (status, check.message));
@@ -83,15 +85,16 @@ mod tests {
 
     #[test]
     fn any_other_result_stays_as_it_is() {
-        for (id, status, message, fault) in [
-            ("own_kv", CheckStatus::Violated, "in the log (raft_snapshot.rs): n1 forgets", None),
-            ("own_kv", CheckStatus::Panicked, "`no` at src/replicated_kv.rs:3:1", None),
-            ("own_kv", CheckStatus::Undecided, "token: no such entry", None),
-            ("own_kv", CheckStatus::Undecided, "your code is not the cause", Some("the disk is full")),
-            ("own_kv", CheckStatus::Holds, "", None),
-            ("raft", CheckStatus::Violated, "it did not stop", None),
+        let place = Some(report::Place { file: "src/replicated_kv.rs".to_owned(), line: 3, column: 1 });
+        for (id, status, reason, fault) in [
+            ("own_kv", CheckStatus::Violated, Some(Reason::InALayer), None),
+            ("own_kv", CheckStatus::Panicked, Some(Reason::Panic(Panic { message: String::new(), place })), None),
+            ("own_kv", CheckStatus::Undecided, Some(Reason::TokenRefused(String::new())), None),
+            ("own_kv", CheckStatus::Undecided, None, Some("the disk is full")),
+            ("own_kv", CheckStatus::Holds, None, None),
+            ("raft", CheckStatus::Violated, None, None),
         ] {
-            assert_eq!(result(id, status, message, fault).message, message);
+            assert_eq!(result(id, status, reason, fault).message, "it did not stop");
         }
     }
 }

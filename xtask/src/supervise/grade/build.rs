@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use report::message::NoteKind;
+use report::{Note, NoteKind};
 
 use super::in_a_class;
 use super::read::{Chapters, Entry};
@@ -158,7 +158,7 @@ fn distribute<'a, 'c: 'a>(
 }
 
 /// The first warnings. Code that is half written has many, and they must not push the verdict off the screen.
-fn warnings_note(warnings: &[String]) -> String {
+fn warnings_note(warnings: &[String]) -> Note {
     const SHOWN: usize = 2;
     let count = match warnings.len() {
         1 => "a warning".to_owned(),
@@ -166,9 +166,8 @@ fn warnings_note(warnings: &[String]) -> String {
         count => format!("{count} warnings; these are the first"),
     };
     let shown = warnings[..warnings.len().min(SHOWN)].join("\n\n");
-    shown.lines().fold(format!("{} {count}:\n", NoteKind::Warnings), |note, line| {
-        format!("{note}\n{}", format!("  {line}").trim_end())
-    })
+    let lines = shown.lines().map(|line| format!("\n{}", format!("  {line}").trim_end()));
+    NoteKind::Warnings.says(format!("rustc has {count}:\n{}", String::from_iter(lines)))
 }
 
 #[cfg(test)]

@@ -61,7 +61,7 @@ struct Bug {
     /// The check that found it.
     check: CheckResult,
     /// What the grading program has said besides.
-    notes: Vec<String>,
+    notes: Vec<report::Note>,
 }
 
 /// The result of an exercise in which a deep check has found a bug.

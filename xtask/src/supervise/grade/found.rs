@@ -2,8 +2,7 @@
 //! and every later check makes it, until the code passes.
 
 use report::found::{FoundRun, Rerun};
-use report::message::NoteKind;
-use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Summary};
+use report::{Note, NoteKind, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Summary};
 
 use super::read::Entry;
 use super::request::Request;
@@ -34,7 +33,7 @@ impl Due {
             return;
         }
         let verdict = |run: &FoundRun| result.checks.iter().find(|check| check.name == run.check);
-        let still_failing = self.runs.iter().filter(|run| verdict(run).is_some_and(is_a_bug));
+        let still_failing = self.runs.iter().filter(|run| verdict(run).is_some_and(CheckResult::shows_a_bug));
         let still_failing = still_failing.map(|run| (run.check.clone(), run.rerun.clone()));
         let failed = Vec::from_iter(still_failing.chain(rare_failures(context, request, entry, result)));
         // A run may hold only because other code is half written. But a whole check is too slow to repeat for that.
@@ -48,13 +47,9 @@ impl Due {
 }
 
 /// Stores what has failed and what is fixed, and returns the note on that, if there is one.
-pub(super) fn record(found: &FoundRuns, failed: &[(String, Rerun)], fixed: &[FoundRun]) -> Option<String> {
-    let note = || format!("{}, so every check now repeats it until your code passes.", NoteKind::FoundRun);
-    found.record(failed, fixed).or_else(|| (!failed.is_empty()).then(note))
-}
-
-fn is_a_bug(check: &CheckResult) -> bool {
-    check.shows_a_bug() && check.message != cause::NOT_RUN
+pub(super) fn record(found: &FoundRuns, failed: &[(String, Rerun)], fixed: &[FoundRun]) -> Option<Note> {
+    let note = || NoteKind::FoundRun.says("A run beyond the usual ones has failed, so every check now repeats it until your code passes.");
+    found.record(failed, fixed).map(Note::from).or_else(|| (!failed.is_empty()).then(note))
 }
 
 /// How to make a failure of a check with these options again.
@@ -73,7 +68,7 @@ fn rare_failures(
     entry: &Entry<'_>,
     result: &ExerciseResult,
 ) -> Vec<(String, Rerun)> {
-    let failures = Vec::from_iter(result.checks.iter().filter(|check| is_a_bug(check)));
+    let failures = Vec::from_iter(result.checks.iter().filter(|check| check.shows_a_bug()));
     if failures.is_empty() || (!request.deep && request.seed.is_none()) {
         return Vec::new();
     }
@@ -100,7 +95,7 @@ pub(super) struct LateFailure<'a> {
     /// The text of its file.
     pub text: &'a str,
     pub check: CheckResult,
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
 }
 
 impl LateFailure<'_> {

@@ -2,8 +2,8 @@
 
 use std::cell::LazyCell;
 
-use report::CheckResult;
-use report::message::Undecided;
+use report::verdict::not_deterministic;
+use report::{CheckResult, Reason};
 
 use crate::course::scan;
 
@@ -11,8 +11,8 @@ use crate::course::scan;
 pub(super) fn name_causes_of_nondeterminism(source: &str, checks: &mut [CheckResult]) {
     let causes = LazyCell::new(|| scan::causes_of_nondeterminism(source).join(", and at "));
     for check in checks {
-        if Undecided::of(check) == Some(Undecided::NotDeterministic(None)) && !causes.is_empty() {
-            check.message = Undecided::NotDeterministic(Some(&causes)).to_string();
+        if check.reason == Some(Reason::NotDeterministic) && !causes.is_empty() {
+            check.message = not_deterministic(Some(&causes));
         }
     }
 }
@@ -25,18 +25,15 @@ mod tests {
 
     #[test]
     fn the_lines_that_may_make_code_nondeterministic_come_before_the_usual_causes() {
-        let general = Undecided::NotDeterministic(None).to_string();
-        let told = |source, status, message: &str| {
-            let mut checks = [CheckResult::new("a", status, message)];
+        let told = |source, reason| {
+            let mut checks = [CheckResult { reason, ..CheckResult::new("a", CheckStatus::Undecided, "any words") }];
             name_causes_of_nondeterminism(source, &mut checks);
             checks[0].message.clone()
         };
         let source = "fn f(m: HashMap<u8, u8>) { m.keys();\nstd::thread::spawn(g);\nrand::rng(); }";
         let lines = "line 2 (`std::thread::spawn`), and at line 3 (`rand::rng`)";
-        let specific = Undecided::NotDeterministic(Some(lines)).to_string();
-        assert_eq!(told(source, CheckStatus::Undecided, &general), specific);
-        assert_eq!(told("fn f() { std::process::exit(0) }", CheckStatus::Undecided, &general), general);
-        assert_eq!(told(source, CheckStatus::Panicked, &general), general);
-        assert_eq!(told(source, CheckStatus::Undecided, "No run lost one. Try more."), "No run lost one. Try more.");
+        assert_eq!(told(source, Some(Reason::NotDeterministic)), not_deterministic(Some(lines)));
+        assert_eq!(told("fn f() { std::process::exit(0) }", Some(Reason::NotDeterministic)), "any words");
+        assert_eq!(told(source, None), "any words");
     }
 }

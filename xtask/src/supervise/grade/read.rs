@@ -20,7 +20,7 @@ pub(super) struct Entry<'c> {
     /// rustc's messages if it does not compile.
     pub(super) compiler: String,
     /// What the course can say about rustc's warnings, and then a note with these warnings.
-    pub(super) warnings: Vec<String>,
+    pub(super) warnings: Vec<report::Note>,
     pub(super) program: Option<PathBuf>,
     /// Whether the source is more than the stub.
     pub(super) begun: bool,

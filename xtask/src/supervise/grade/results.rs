@@ -1,11 +1,16 @@
 //! The last step: statuses, points and notes.
 
-use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
+use std::fs::File;
+use std::io::ErrorKind::NotFound;
+
+use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Note, Points, StageResult, Summary};
 
 use super::read::{Chapters, Entry};
 use super::{blame, notes};
 use crate::Context;
 use crate::build::advice;
+use crate::course::progress::files_of;
+use crate::course::source::Unit;
 use crate::course::target::{Part, Wanted};
 use crate::course::{Check, Staged, scan, unwritten};
 use crate::supervise::Outcome;
@@ -17,7 +22,7 @@ pub(super) fn summary(context: &Context, chapters: &Chapters<'_>, outcomes: Vec<
     for (part, entries) in chapters {
         let exercises = entries.iter().zip(outcomes.by_ref()).map(|(entry, outcome)| {
             let mut result = result(entry, outcome);
-            result.notes.extend((entry.is_isolated && entry.program.is_some()).then(|| ISOLATED.to_owned()));
+            result.notes.extend((entry.is_isolated && entry.program.is_some()).then(|| ISOLATED.into()));
             result.notes.extend(entry.warnings.clone());
             result
         });
@@ -33,10 +38,11 @@ fn result(entry: &Entry<'_>, outcome: Option<Outcome>) -> ExerciseResult {
         Some(outcome) => result_with_checks(wanted, text, entry.begun, outcome),
         None if entry.untouched => {
             let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, UNTOUCHED);
-            let checks: Vec<CheckResult> = wanted.checks.iter().map(check).collect();
+            let mut checks: Vec<CheckResult> = wanted.checks.iter().map(check).collect();
+            wanted.exercise.add_titles(&mut checks);
             let layers = entry.unwritten_layers.join("` and `");
             let note = format!("This exercise begins when you have written `{layers}`, with no todo!() left.");
-            let notes = Vec::from_iter((!layers.is_empty()).then_some(note));
+            let notes = Vec::from_iter((!layers.is_empty()).then_some(note.into()));
             ExerciseResult {
                 status: ExerciseStatus::NotStarted,
                 checks,
@@ -44,8 +50,20 @@ fn result(entry: &Entry<'_>, outcome: Option<Outcome>) -> ExerciseResult {
                 ..result_without_checks(wanted, "", "")
             }
         }
-        None => result_without_checks(wanted, text, &entry.compiler),
+        None => ExerciseResult {
+            is_unreadable: !entry.compiler.is_empty() && has_unreadable_file(entry),
+            ..result_without_checks(wanted, text, &entry.compiler)
+        },
     }
+}
+
+/// A file that is missing, or has the wrong encoding, is for the learner to mend, so it does not count.
+fn has_unreadable_file(entry: &Entry<'_>) -> bool {
+    let files = |unit: &Unit| {
+        let modules = unit.folder.parent().map(|above| files_of(above, &unit.name)).unwrap_or_default();
+        [unit.file.clone()].into_iter().chain(modules)
+    };
+    entry.units.iter().flat_map(files).any(|file| File::open(file).is_err_and(|error| error.kind() != NotFound))
 }
 
 /// The result of an exercise that does not compile, with rustc's messages.
@@ -59,7 +77,8 @@ pub fn result_without_checks(wanted: &Wanted<'_>, text: &str, compiler: &str) ->
         checks: Vec::new(),
         stages: stages(wanted, &[]),
         compiler: compiler.to_owned(),
-        notes: [Vec::from_iter(missing_type), advice::notes(compiler, text)].concat(),
+        is_unreadable: false,
+        notes: missing_type.into_iter().chain(advice::notes(compiler, text)).map(Note::from).collect(),
     }
 }
 
@@ -71,6 +90,7 @@ pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, mut outc
             |check: &&mut CheckResult| outcome.fault.is_none() || check.status != CheckStatus::Undecided;
         outcome.checks.iter_mut().filter(is_about_the_code).for_each(|check| blame::name_both_layers(layers, check));
     }
+    wanted.exercise.add_titles(&mut outcome.checks);
     notes::name_causes_of_nondeterminism(text, &mut outcome.checks);
     let mut result = result_without_checks(wanted, text, "");
     result.status = if begun { ExerciseStatus::of(&outcome.checks) } else { ExerciseStatus::NotStarted };
@@ -79,14 +99,14 @@ pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, mut outc
     }
     // A call that has done no harm in any run is not worth a note, unless it makes every check wait.
     if result.status == ExerciseStatus::Failed || scan::blocks(text) {
-        result.notes.extend(scan::notes(text));
+        result.notes.extend(scan::notes(text).into_iter().map(Note::from));
     }
     result.points.earned =
         outcome.checks.iter().filter(|check| check.holds()).map(|check| worth(wanted, &check.name)).sum();
     result.stages = stages(wanted, &outcome.checks);
     result.checks = outcome.checks;
     result.notes.extend(outcome.notes);
-    result.notes.extend(outcome.slow_run.map(|run| run.note().to_owned()));
+    result.notes.extend(outcome.slow_run.map(|run| run.note().into()));
     result
 }
 
@@ -108,7 +128,7 @@ pub fn stages(wanted: &Wanted<'_>, results: &[CheckResult]) -> Vec<StageResult> 
 }
 
 fn worth(wanted: &Wanted<'_>, name: &str) -> u32 {
-    wanted.exercise.checks.iter().find(|check| check.name == name).map_or(0, |check| check.points)
+    wanted.exercise.check(name).map_or(0, |check| check.points)
 }
 
 const ISOLATED: &str = "your code has a `static` that changes, so each node or object runs in a process of its own, as \

@@ -33,16 +33,16 @@ pub(super) fn run(
     let shares: Vec<Vec<Job>> =
         entries.iter().map(|entry| jobs::shares(job(context, request, entry), request.deep)).collect();
     let each = shares.iter().zip(&stops).zip(entries);
-    let jobs: Vec<(&Job, &Stop, bool)> =
-        each.flat_map(|((shares, stop), entry)| shares.iter().map(move |job| (job, stop, entry.is_isolated))).collect();
+    let jobs: Vec<(&Job, &Stop, &Entry<'_>)> =
+        each.flat_map(|((shares, stop), entry)| shares.iter().map(move |job| (job, stop, *entry))).collect();
     let checks = jobs.iter().map(|(job, ..)| job.checks.len()).sum();
     let next_core = AtomicUsize::new(0);
     let deep = request.deep.then(|| Mutex::new(DeepProgress::of_checks(checks)));
-    let parts = jobs::run_each(&jobs, |(job, stop, is_isolated)| {
-        let person = Person { stop, job, meter, deep: deep.as_ref() };
+    let parts = jobs::run_each(&jobs, |(job, stop, entry)| {
+        let person = Person { stop, job, exercise: entry.wanted.exercise, meter, deep: deep.as_ref() };
         let run =
             || supervise::run_for(&person, job, &|check, schedules, states| person.sees_work(check, schedules, states));
-        Some(if *is_isolated { processor::on_core(next_core.fetch_add(1, Ordering::Relaxed), run) } else { run() })
+        Some(if entry.is_isolated { processor::on_core(next_core.fetch_add(1, Ordering::Relaxed), run) } else { run() })
     })?;
     let mut parts = parts.into_iter().flatten();
     let whole = |((entry, shares), stop): ((&&Entry<'_>, &Vec<Job>), &Stop)| {
@@ -55,6 +55,7 @@ pub(super) fn run(
 struct Person<'a> {
     stop: &'a Stop,
     job: &'a Job,
+    exercise: &'a crate::course::Exercise,
     meter: &'a Meter,
     /// In a deep check, the meter shows the progress of all jobs together.
     deep: Option<&'a Mutex<DeepProgress>>,
@@ -64,7 +65,7 @@ impl Person<'_> {
     fn sees_work(&self, check: &str, schedules: u64, states: u64) {
         match self.deep {
             Some(deep) => self.show(deep, |progress| progress.advance(&self.job.exercise, check, schedules, states)),
-            None => jobs::progress_reporter(self.job, self.meter)(check, schedules, states),
+            None => jobs::progress_reporter(self.job, self.meter)(&self.exercise.title_of(check), schedules, states),
         }
     }
 
@@ -85,7 +86,7 @@ impl Waiter for Person<'_> {
 
     fn sees_slow_run(&self, check: &str, run: SlowRun) {
         let exercise = &self.job.exercise;
-        self.meter.detail(format!("{exercise}: {} ({})", report::text::sentence(check), run.progress()));
+        self.meter.detail(format!("{exercise}: {} ({})", self.exercise.title_of(check), run.progress()));
     }
 
     fn wants(&self, check: &str) -> bool {
@@ -140,7 +141,6 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
 fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> Option<Outcome> {
     let mut outcome = shares.reduce(|mut one, other| {
         one.checks.extend(other.checks);
-        one.unjudged.extend(other.unjudged);
         one.notes.extend(other.notes);
         one.slow_run = one.slow_run.or(other.slow_run);
         one.fault = one.fault.or(other.fault);

@@ -278,8 +278,12 @@ fn chapters(whole: &CompleteSubmission, course: &Course, assignment: &Assignment
     let mut chapters = Vec::new();
     for chapter in &course.chapters {
         let its = |id: &str| whole.parts.iter().find(|part| part.exercise == id)?.verdict.results.get(seed).cloned();
-        let exercises: Vec<ExerciseResult> =
-            chapter.exercises.iter().filter_map(|exercise| its(&exercise.id)).collect();
+        let with_titles = |exercise: &xtask::course::Exercise| {
+            let mut result = its(&exercise.id)?;
+            exercise.add_titles(&mut result.checks);
+            Some(result)
+        };
+        let exercises: Vec<ExerciseResult> = chapter.exercises.iter().filter_map(with_titles).collect();
         if exercises.is_empty() {
             continue;
         }

@@ -301,7 +301,7 @@ fn without_checks(wanted: &Wanted<'_>, why: String) -> ExerciseResult {
     let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, why.clone());
     let checks = wanted.checks.iter().map(check).collect();
     let result = grade::result_without_checks(wanted, "", "");
-    ExerciseResult { status: ExerciseStatus::NotStarted, checks, notes: vec![why], ..result }
+    ExerciseResult { status: ExerciseStatus::NotStarted, checks, notes: vec![why.into()], ..result }
 }
 
 /// The processors that are free. A judge and its worker share one, and no other judge has it meanwhile.

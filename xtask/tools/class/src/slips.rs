@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use report::message::split_panic;
 use report::{CheckResult, CheckStatus};
 
 use crate::model::{Graded, Mark, sum};
@@ -29,11 +28,9 @@ impl<'a> Location<'a> {
         column.parse::<usize>().ok().and(line.parse().ok()).map(|line| Location { file, line })
     }
 
-    /// Where a check has panicked, or has reached a `todo!()`. The location comes last, after the message that the
-    /// student chose.
+    /// Where a check has panicked, or has reached a `todo!()`.
     pub fn of_panic(check: &'a CheckResult) -> Option<Self> {
-        let has_one = matches!(check.status, CheckStatus::Panicked | CheckStatus::NotImplemented);
-        Location::parse(split_panic(&check.message).filter(|_| has_one)?.1)
+        check.panic()?.place.as_ref().map(|place| Location { file: &place.file, line: place.line })
     }
 
     /// The errors among the compiler's messages, each with its first line. Warnings and notes point at lines too.

@@ -7,11 +7,14 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use report::{ExerciseResult, ExerciseStatus};
+use report::ExerciseResult;
 use serde::{Deserialize, Serialize};
 
+use self::stored::{StoredCode, StoredNote, StoredVerdict};
 use crate::doubt::Doubt;
-use crate::model::{NOT_GRADED, Origin, Trust};
+use crate::model::{Origin, Trust};
+
+mod stored;
 
 /// What somebody handed in, reduced to what is graded.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,7 +29,7 @@ pub struct Submission {
     pub notes: Vec<Note>,
 }
 
-/// Something that was noticed about a submission. Files of results hold it as its text, unless it is a doubt.
+/// Something that was noticed about a submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "StoredNote", into = "StoredNote")]
 pub enum Note {
@@ -50,45 +53,11 @@ impl Note {
     }
 }
 
-/// How the text of a [`Note::Refused`] begins, and what separates its exercises from its reason.
-const REFUSED_PREFIX: &str = "Not graded (";
-const REFUSED_SEPARATOR: &str = "): ";
-
 impl fmt::Display for Note {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Note::Refused { exercises, why } => write!(out, "{REFUSED_PREFIX}{exercises}{REFUSED_SEPARATOR}{why}"),
+            Note::Refused { exercises, why } => write!(out, "Not graded ({exercises}): {why}"),
             Note::Doubt(Doubt { why: text, .. }) | Note::Other(text) => out.write_str(text),
-        }
-    }
-}
-
-/// The released format of results has only the text of a note, so its kind is recovered when it is loaded.
-#[derive(Serialize, Deserialize)]
-#[serde(untagged)]
-enum StoredNote {
-    Text(String),
-    Doubt(Doubt),
-}
-
-impl From<Note> for StoredNote {
-    fn from(note: Note) -> StoredNote {
-        match note {
-            Note::Doubt(doubt) => StoredNote::Doubt(doubt),
-            note => StoredNote::Text(note.to_string()),
-        }
-    }
-}
-
-impl From<StoredNote> for Note {
-    fn from(stored: StoredNote) -> Note {
-        let text = match stored {
-            StoredNote::Text(text) => text,
-            StoredNote::Doubt(doubt) => return Note::Doubt(doubt),
-        };
-        match text.strip_prefix(REFUSED_PREFIX).and_then(|rest| rest.split_once(REFUSED_SEPARATOR)) {
-            Some((exercises, why)) => Note::Refused { exercises: exercises.to_owned(), why: why.to_owned() },
-            None => Note::Other(text),
         }
     }
 }
@@ -163,27 +132,6 @@ impl Code {
     }
 }
 
-/// Results that were written before modules were graded have only a text.
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum StoredCode {
-    Text(String),
-    Files {
-        text: String,
-        #[serde(default)]
-        modules: BTreeMap<String, String>,
-    },
-}
-
-impl From<StoredCode> for Code {
-    fn from(stored: StoredCode) -> Code {
-        match stored {
-            StoredCode::Text(text) => Code::new(text),
-            StoredCode::Files { text, modules } => Code { text, modules },
-        }
-    }
-}
-
 /// The result of grading one exercise of one submission.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(from = "StoredVerdict")]
@@ -197,7 +145,7 @@ pub struct Verdict {
     pub out_of_time: bool,
     /// Why the checks gave no verdicts on the code: its file was refused, or it has used up its time. The results
     /// repeat it in a note.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub why_not_graded: Option<String>,
 }
 
@@ -205,24 +153,6 @@ impl Verdict {
     /// A verdict on code that finished in time.
     pub fn new(trust: Trust, results: Vec<ExerciseResult>) -> Self {
         Verdict { trust, results, out_of_time: false, why_not_graded: None }
-    }
-}
-
-/// The released format of results has [`Verdict::why_not_graded`] only as a note, so it is recovered when it is loaded.
-#[derive(Deserialize)]
-struct StoredVerdict {
-    trust: Trust,
-    results: Vec<ExerciseResult>,
-    #[serde(default)]
-    out_of_time: bool,
-}
-
-impl From<StoredVerdict> for Verdict {
-    fn from(StoredVerdict { trust, results, out_of_time }: StoredVerdict) -> Verdict {
-        let not_started = results.first().filter(|result| result.status == ExerciseStatus::NotStarted);
-        let mut notes = not_started.into_iter().flat_map(|result| &result.notes);
-        let why_not_graded = notes.find_map(|note| note.strip_prefix(NOT_GRADED)).map(str::to_owned);
-        Verdict { trust, results, out_of_time, why_not_graded }
     }
 }
 
@@ -291,36 +221,4 @@ pub struct CompleteSubmission {
     pub notes: Vec<Note>,
     /// One part for every exercise that counts, in the order of the course.
     pub parts: Vec<VerdictRecord>,
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-    use crate::fakes;
-
-    #[test]
-    fn a_note_is_stored_as_its_text_and_loaded_with_its_kind() {
-        let refused = Note::Refused { exercises: "raft, paxos".to_owned(), why: "It is a link (a): b.".to_owned() };
-        let notes = vec![refused, Note::Other("Not graded, because it is empty.".to_owned())];
-        let stored = json!(["Not graded (raft, paxos): It is a link (a): b.", "Not graded, because it is empty."]);
-        assert_eq!(json!(notes), stored);
-        assert_eq!(serde_json::from_value::<Vec<Note>>(stored).expect("they are notes"), notes);
-    }
-
-    #[test]
-    fn why_an_exercise_is_not_graded_is_loaded_from_its_note() {
-        let loaded = |status, note: &str| {
-            let mut verdict = fakes::verdict("raft", &Source::Missing);
-            verdict.results[0].status = status;
-            verdict.results[0].notes = vec![note.to_owned()];
-            let stored = json!(verdict);
-            assert!(stored.get("why_not_graded").is_none());
-            serde_json::from_value::<Verdict>(stored).expect("it is a verdict").why_not_graded
-        };
-        assert_eq!(loaded(ExerciseStatus::NotStarted, "not graded: it is a link").as_deref(), Some("it is a link"));
-        assert_eq!(loaded(ExerciseStatus::NotStarted, "there is no raft.rs in this submission"), None);
-        assert_eq!(loaded(ExerciseStatus::Failed, "not graded: it is a link"), None);
-    }
 }

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use report::message::Undecided;
+use report::Reason;
 use report::trail::{self, Recording};
 use report::{CheckResult, CheckStatus};
 use xtask::build::programs::Programs;
@@ -59,8 +59,8 @@ impl Replayer<'_> {
         let program = self.subject.build(self.context, None, self.programs, self.meter)?;
         let program = program.map_err(|messages| Failure::new(format!("`{id}` does not compile.\n\n{messages}")))?;
         self.run(&program, stories).map_err(|result| {
-            Failure::new(match (result.status, Undecided::of(&result)) {
-                (_, Some(Undecided::TokenRefused(reason))) => format!("`{token}` can't be replayed: {reason}"),
+            Failure::new(match (result.status, &result.reason) {
+                (_, Some(Reason::TokenRefused(reason))) => format!("`{token}` can't be replayed: {reason}"),
                 (CheckStatus::Holds, _) => format!(
                     "Your code keeps the promise in this run, so there is no failure to step through.\n\n\
                      `cargo xtask debug {id}` looks for another."
@@ -167,10 +167,9 @@ impl Replayer<'_> {
 impl Replayed {
     /// The line of the panic, if that is in one of these files.
     pub fn panic_line(&self, copy: &Copy) -> Option<usize> {
-        let (_, place) = report::message::split_panic(&self.result.message)?;
-        let (file, line) = place.rsplit_once(':')?.0.rsplit_once(':')?;
+        let report::Place { file, line, .. } = self.result.panic()?.place.as_ref()?;
         let is_own = copy.files.iter().any(|it| Path::new(&it.name).file_name() == Path::new(file).file_name());
-        if is_own && self.result.status == CheckStatus::Panicked { line.parse().ok() } else { None }
+        (is_own && self.result.status == CheckStatus::Panicked).then_some(*line)
     }
 
     /// Whether it is the same run with the same verdict. The message of a panic has a column, which probes move.

@@ -411,7 +411,8 @@ impl Slot {
 fn describe_panic(node: NodeId, panic: &Panic, files_are_of_other_code: bool) -> String {
     let here = std::env::current_dir().unwrap_or_default().join("").display().to_string();
     let message = &panic.message;
-    let place = panic.place.strip_prefix(&here).unwrap_or(&panic.place);
+    let location = panic.location();
+    let place = location.strip_prefix(&here).unwrap_or(&location);
     if panic.is_todo() {
         return format!("{node} has reached code that is not written yet: `{message}` at {place}");
     }

@@ -9,13 +9,14 @@
 
 use std::time::Duration;
 
+use harness::exercise::Titles;
 use harness::panics;
+use harness::real::RealRunSpec;
 use harness::real::{Client, RealFact, TimedRealFact};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use render::explain::plural;
 use report::run::{Load, Options};
-use report::text::sentence;
 use report::{Style, Text};
 use sim::NodeId;
 use tokio::time::Instant;
@@ -39,7 +40,7 @@ const SETTLE_TIME: Duration = Duration::from_secs(1);
 pub async fn run_menu_load(
     cluster: &mut Cluster,
     client: Box<dyn Client>,
-    timing_promises: &[&str],
+    spec: &RealRunSpec,
     load: Load,
     options: &Options,
 ) -> Result<bool, RunError> {
@@ -76,7 +77,7 @@ pub async fn run_menu_load(
         ])
     };
     charts::show(chart_of, time, &kills.times_us(time.until_us), &options.folder)?;
-    Ok(check_history(&*session.client, timing_promises, &history, &totals).show())
+    Ok(check_history(&*session.client, &spec.timed, spec.titles, &history, &totals).show())
 }
 
 /// Makes the requests, and returns everything that is observed during the load.
@@ -119,14 +120,14 @@ async fn send_requests(
     Ok(history)
 }
 
-fn check_history(client: &dyn Client, timing_promises: &[&str], history: &[TimedRealFact], totals: &str) -> Verdict {
+fn check_history(client: &dyn Client, timing_promises: &[&str], titles: Titles, history: &[TimedRealFact], totals: &str) -> Verdict {
     let (Some(verdicts), _) = panics::watch(|| client.judge(history, timing_promises)) else {
         return Verdict::Undecided(format!("this run is too large for the checkers ({totals}). Try fewer --kills."));
     };
     let mut story = Text::default();
     for (name, verdict) in &verdicts {
         let Err(violation) = verdict else { continue };
-        story.line().push(Style::Bad, sentence(name));
+        story.line().push(Style::Bad, titles.of(name));
         story.line().push(Style::Plain, format!("  {}", violation.happened));
         story.line().push(Style::Dim, "  expected  ").push(Style::Plain, &violation.expected);
         story.line().push(Style::Dim, "  actual    ").push(Style::Plain, truncate_middle(&violation.actual));
@@ -141,8 +142,8 @@ fn check_history(client: &dyn Client, timing_promises: &[&str], history: &[Timed
     let judged = Vec::from_iter(verdicts.iter().map(|(name, _)| *name));
     let untested = Vec::from_iter(client.required_promises().into_iter().filter(|name| !judged.contains(name)));
     if !untested.is_empty() {
-        show_promises("Judged, and not broken", &judged);
-        show_promises("Not tested", &untested);
+        show_promises(titles, "Judged, and not broken", &judged);
+        show_promises(titles, "Not tested", &untested);
         return Verdict::Undecided(format!(
             "this run has not tested {} ({totals}). Real processes show only their requests and outputs, and have no \
              deadlines. `cargo test` tests every promise.",
@@ -157,14 +158,14 @@ fn check_history(client: &dyn Client, timing_promises: &[&str], history: &[Timed
             "no node has produced any output, so there is nothing to judge ({totals})."
         ));
     }
-    show_promises("Judged", &judged);
-    show_promises("Not judged, because only the simulator knows exact times", timing_promises);
+    show_promises(titles, "Judged", &judged);
+    show_promises(titles, "Not judged, because only the simulator knows exact times", timing_promises);
     Verdict::Holds(format!("nothing that was seen breaks one of these promises ({totals})."))
 }
 
-fn show_promises(heading: &str, names: &[&str]) {
+fn show_promises(titles: Titles, heading: &str, names: &[&str]) {
     if !names.is_empty() {
-        let lines: String = names.iter().map(|name| format!("\n  {}", sentence(name))).collect();
+        let lines: String = names.iter().map(|name| format!("\n  {}", titles.of(name))).collect();
         screen::paragraph(&format!("{heading}:{lines}"));
     }
 }

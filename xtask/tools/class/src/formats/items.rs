@@ -6,7 +6,6 @@
 //! An override or a late penalty belongs to no check, and not every tool takes negative points. So in [`scored`] such an
 //! exercise has one more item, which carries all its points.
 
-use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
 use crate::model::{CheckMark, ExtraCredit, Graded, Mark};
@@ -138,7 +137,7 @@ fn of_check<'a>(
         exercise,
         number,
         name: plain::line(&check.name),
-        sentence: sentence(&plain::line(&check.name)),
+        sentence: plain::line(&check.title()),
         check_status: Some(check.status),
         verdict: check.status.as_str(),
         holds,
@@ -156,7 +155,7 @@ fn unchecked<'a>(exercise: &'a ExerciseResult, index: usize, mark: Option<&Mark>
         ExerciseStatus::NotStarted => ("started", "It was started", "It was not started."),
         ExerciseStatus::Passed | ExerciseStatus::Failed => ("checked", "Its checks were run", "No check was run."),
     };
-    let notes = plain::lines(&exercise.notes.join("\n"));
+    let notes = plain::lines(&Vec::from_iter(exercise.notes.iter().map(|note| note.text.as_str())).join("\n"));
     let compiler = plain::lines(&exercise.compiler);
     let parts = [story, &notes, &compiler].map(str::trim_end);
     let story = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n");

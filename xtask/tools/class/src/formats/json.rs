@@ -10,7 +10,12 @@ pub const SCHEMA: &str = include_str!("../../schemas/grade-v1.json");
 
 /// The report as one JSON object, with a line break at its end.
 pub fn write(report: &ClassReport) -> String {
-    let mut text = serde_json::to_string(report).expect("a report has only string keys");
+    let mut report = report.clone();
+    for graded in &mut report.submissions {
+        let chapters = graded.hidden.iter_mut().flat_map(|hidden| &mut hidden.chapters).chain(&mut graded.chapters);
+        chapters.flat_map(|chapter| &mut chapter.exercises).for_each(report::ExerciseResult::keep_documented_fields);
+    }
+    let mut text = serde_json::to_string(&report).expect("a report has only string keys");
     text.push('\n');
     text
 }

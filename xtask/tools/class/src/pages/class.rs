@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use report::text::sentence;
 use report::{CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::text::{count, name, percent, plain, shortened, shown};
@@ -149,6 +148,7 @@ struct Reached<'a> {
 /// The results of a check, in the submissions that have a result for it.
 struct Check<'a> {
     name: &'a str,
+    title: String,
     stage: Option<Stage<'a>>,
     seen: usize,
     /// How many submissions fail with the usual seed, by status.
@@ -218,6 +218,7 @@ impl<'a> Exercise<'a> {
                     let stage = stages::of_check(result, &check.name);
                     self.checks.push(Check {
                         name: &check.name,
+title: check.title(),
                         stage,
                         seen: 0,
                         fails: BTreeMap::new(),
@@ -338,7 +339,7 @@ fn checks_table(exercise: &Exercise) -> Markup {
             tbody {
                 @for check in failing {
                     tr {
-                        th.name scope="row" { (shown(&sentence(check.name))) }
+                        th.name scope="row" { (shown(&check.title)) }
                         @if has_stages {
                             td { @if let Some(stage) = check.stage { (stage.number) ": " (shown(&stage.result.title)) } }
                         }

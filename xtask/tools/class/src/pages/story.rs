@@ -2,7 +2,6 @@
 
 use maud::{Markup, html};
 use report::UNDECIDED;
-use report::text::sentence;
 use report::{CheckResult, CheckStatus, Counterexample, Text};
 
 use super::code::Listing;
@@ -28,7 +27,7 @@ pub(super) fn story(
     html! {
         section.story aria-labelledby=(anchor) {
             h3 id=(anchor) {
-                (shown(&sentence(&check.name))) (badge(check))
+                (shown(&check.title())) (badge(check))
                 @for label in seed.into_iter().chain(stage) { span.badge { (shown(label)) } }
             }
             (body(check, listing))

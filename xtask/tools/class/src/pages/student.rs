@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 use xtask::show::UNFINISHED;
 
@@ -260,7 +259,7 @@ fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
         }
         @if let Some(mark) = mark.filter(|mark| mark.is_adjusted()) { (adjustments(mark)) }
         @if !result.notes.is_empty() {
-            ul.notes { @for note in &result.notes { li.words { (prose(note)) } } }
+            ul.notes { @for note in &result.notes { li.words { (prose(&note.text)) } } }
         }
         @if !begun && !section.graded.is_ungraded(&result.id) { p.soft { "Not started." } }
         @if !result.compiler.is_empty() {
@@ -359,7 +358,7 @@ fn stage_row(section: &Section, stage: Stage, marks: &BTreeMap<&str, &CheckMark>
 fn check_row(section: &Section, nth: usize, mark: Option<&CheckMark>) -> Markup {
     let check = &section.result.checks[nth];
     let (class, sign) = class_and_symbol(check.status);
-    let promise = shown(&sentence(&check.name));
+    let promise = shown(&check.title());
     html! {
         tr {
             th.name scope="row" {

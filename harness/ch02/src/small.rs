@@ -161,7 +161,8 @@ impl<X: Stamping> Monitor<X> for AllStamped {
                         ),
                         "one timestamp for each request, at once",
                         stamp.to_string(),
-                    ));
+                    )
+                    .about([node]));
                 }
                 self.is_in_flight &= event != Event::Received(LAST_MESSAGE);
             }
@@ -178,7 +179,9 @@ impl<X: Stamping> Monitor<X> for AllStamped {
             let happened = format!(
                 "{receiver} gave no timestamp for the receipt of message {LAST_MESSAGE}, although no fault affected it"
             );
-            return Err(Violation::of(STAMPED, happened, "a timestamp when the message arrives", "none"));
+            return Err(
+                Violation::of(STAMPED, happened, "a timestamp when the message arrives", "none").about([receiver])
+            );
         }
         Ok(())
     }
@@ -204,7 +207,7 @@ impl AllStamped {
     fn is_answered(&self) -> Verdict {
         self.open.map_or(Ok(()), |(node, event)| {
             let happened = format!("{node} gave no timestamp for {} before its handler ended", event.as_noun());
-            Err(Violation::of(STAMPED, happened, "one timestamp for each request, at once", "none"))
+            Err(Violation::of(STAMPED, happened, "one timestamp for each request, at once", "none").about([node]))
         })
     }
 }

@@ -448,7 +448,8 @@ pub(crate) fn menu<X: Stamping>(menu: &Menu<'_, X>) -> Vec<(&'static str, Ask<X:
     [("an event", Ask::Happen)].into_iter().chain(messages).collect()
 }
 
-/// A node's answer to the question at this index of the facts, and the event of that answer.
+/// A node's answer to the question at this index of the facts, and the event of that answer. `named` are the nodes
+/// that the question names.
 ///
 /// # Errors
 ///
@@ -456,6 +457,7 @@ pub(crate) fn menu<X: Stamping>(menu: &Menu<'_, X>) -> Vec<(&'static str, Ask<X:
 pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
     history: &History<X>,
     question: usize,
+    named: impl IntoIterator<Item = NodeId>,
     read: impl Fn(&X::Output) -> Option<T>,
 ) -> Result<(T, EventId), Violation> {
     let TimedFact { node, at_us, event, fact: Fact::Asked(request), .. } = &history.facts[question] else {
@@ -469,6 +471,8 @@ pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
     let violation = |actual| {
         let happened = format!("{node} {}, but does not respond at once", question_in_words(request));
         Violation::of(ANSWERED_AT_ONCE, happened, "a response before the handler ends", actual)
+            .about([*node])
+            .about(named)
     };
     match answers.find_map(|(answer, observed)| Some((read(answer)?, observed))) {
         Some((answer, observed)) if observed.at_us == *at_us => Ok((answer, observed.event)),
@@ -507,7 +511,7 @@ pub(crate) fn wrongly_sorted<S: PartialEq + fmt::Display>(
         }
     };
     let happened = format!("{node}'s sorted list has {wrong} at position {position}, where {right} belongs");
-    Violation::of(title, happened, near(expected), near(answer))
+    Violation::of(title, happened, near(expected), near(answer)).about([node])
 }
 
 /// [Lowers](harness::short_run::lower) the times or counts in questions, if one is so large that it looks like an

@@ -66,8 +66,8 @@ fn promise<V: Debug + Display + 'static>(
 ///
 /// Each run tests a batch of generated values. `plain` and `one` make a batch of one value, and `many` a larger one,
 /// with the listed unusual features. `mixed` makes a batch of the given size, with random features. Generators take
-/// their cases in turn, so the batches of a scenario must together be large enough for all cases. Beyond that, only the
-/// released runs depend on the sizes.
+/// their cases in turn, so the batches of a scenario must together be large enough for all cases. Beyond that, only
+/// replay tokens depend on the sizes.
 ///
 /// Values are numbered across batches, and number 250 is the largest document, which is expensive. `OLD_READERS` and
 /// `WRONG_TYPE` meet it only in the last check: `released_runs.txt`, which fixes the numbers of runs for replay tokens,

@@ -62,7 +62,7 @@ const NO_REST_MS: u64 = 0;
 const LONGEST_REST_MS: u64 = 115_000;
 
 fn assemble(nodes: Nodes<Hybrid>) -> Exercise {
-    // The file fixes the indices of the released runs, so that their replay tokens keep naming the same runs.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch02", "hybrid_clock", nodes, table, world::playground()).with_typed_violations()
 }

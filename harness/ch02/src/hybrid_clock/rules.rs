@@ -120,7 +120,7 @@ pub fn are_sorted(history: &History, evidence: &mut Evidence) -> Verdict {
     for (index, asked, request) in history.requests() {
         let Request::Sort(stamps) = request else { continue };
         let sorted = |answer: &Answer| if let Answer::Sorted(stamps) = answer { Some(stamps.clone()) } else { None };
-        let (answer, event) = answer_to(history, index, sorted)?;
+        let (answer, event) = answer_to(history, index, [], sorted)?;
         let mut expected = stamps.clone();
         expected.sort_by_key(Stamp::key);
         evidence.count_many(TIED, expected.windows(2).any(|pair| pair[0].wall_ms == pair[1].wall_ms).into());

@@ -60,7 +60,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Lamport>) -> Exercise {
-    // The file fixes the indices of the released runs, so that their replay tokens keep naming the same runs.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch02", "lamport_clock", nodes, table, world::playground())
 }

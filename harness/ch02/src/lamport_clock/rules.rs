@@ -35,7 +35,8 @@ pub fn every_event_is_stamped(history: &History, _: &mut Evidence) -> Verdict {
     let Some(given) = Traffic::of(history).given.into_iter().find(|it| it.stamp.node != it.node) else { return Ok(()) };
     let happened = format!("{} put {}'s id into one of its own timestamps", given.node, given.stamp.node);
     let expected = format!("the id {0} in the timestamp of every event at {0}", given.node);
-    Err(Violation::of(OWN_ID, happened, expected, format!("{}: {}", given.event, given.stamp)).at(given.at))
+    let violation = Violation::of(OWN_ID, happened, expected, format!("{}: {}", given.event, given.stamp));
+    Err(violation.about([given.node, given.stamp.node]).at(given.at))
 }
 
 /// A mistake in the receipts of a message.
@@ -124,7 +125,7 @@ fn receipts_are_timely_and_complete(history: &History) -> Verdict {
         };
         let happened = format!("message {number} from {} to {} {what}", asked.node, last.node);
         let violation = Violation::of(title, happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at);
-        let violation = violation.because(asked.event);
+        let violation = violation.about([asked.node, last.node]).because(asked.event);
         return Err(if flaw == ReceiptFlaw::Late { violation.by_fine_print("Sending") } else { violation });
     }
     Ok(())
@@ -163,7 +164,7 @@ fn delayed_messages_outlast_restarts(history: &History) -> Verdict {
                     Violation::of(STAMPED, format!("{to} gave no timestamp for the {event}"), expected, actual);
                 let violation =
                     violation.with_remark_at_ms(left_ms + by_ms, lane(to), format!("has no timestamp for the {event}"));
-                return Err(violation.because(asked.event));
+                return Err(violation.about([to]).because(asked.event));
             }
         }
     }
@@ -223,6 +224,7 @@ fn violation_of_order(before: &StampedEvent, after: &StampedEvent) -> Violation 
         format!("a timestamp greater than {} for the second event, because {why}", before.stamp.time),
         after.stamp.time.to_string(),
     )
+    .about([before.node, after.node])
     .at(after.at)
     .because(before.at)
 }
@@ -271,6 +273,7 @@ fn exceeds_times_before_crash(traffic: &Traffic<Stamp>, evidence: &mut Evidence)
                 format!("a timestamp greater than {}", before.stamp.time),
                 after.stamp.time.to_string(),
             )
+            .about([before.node, after.node])
             .at(after.at)
             .because(before.at));
         }
@@ -289,7 +292,8 @@ pub fn one_order(history: &History, evidence: &mut Evidence) -> Verdict {
             history.facts[..index].iter().filter(|it| is_now(it) && matches!(it.fact, Fact::Asked(Request::Sort(_))));
         let answers = history.answers().filter(|(observed, _)| is_now(observed));
         let own = answers.filter_map(|(observed, answer)| Some((sorted(answer)?, observed.event))).nth(earlier.count());
-        let (answer, event) = own.map_or_else(|| answer_to(history, index, sorted), Ok)?;
+        let (answer, event) =
+            own.map_or_else(|| answer_to(history, index, stamps.iter().map(|it| it.node), sorted), Ok)?;
         let mut expected = stamps.clone();
         expected.sort_by_key(|stamp| (stamp.time, stamp.node));
         if expected.windows(2).any(|pair| pair[0].time == pair[1].time) {
@@ -301,6 +305,7 @@ pub fn one_order(history: &History, evidence: &mut Evidence) -> Verdict {
             // The fine print matters only if the first mistake is about a node outside the run.
             let position = answer.iter().zip(&expected).take_while(|(one, other)| one == other).count();
             let mut misplaced = answer.get(position).into_iter().chain(expected.get(position));
+            let violation = violation.about(misplaced.clone().map(|stamp| stamp.node));
             let is_foreign = misplaced.any(|stamp| stamp.node.index() >= history.run.nodes);
             return Err(if is_foreign { violation.by_fine_print("Lists") } else { violation });
         }

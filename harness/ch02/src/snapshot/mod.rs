@@ -60,7 +60,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Banking>) -> Exercise {
-    // The file fixes the indices of the released runs, so that their replay tokens keep naming the same runs.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch02", "snapshot", nodes, table, world::playground()).with_typed_violations()
 }

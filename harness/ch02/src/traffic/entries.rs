@@ -46,8 +46,8 @@ impl At {
     }
 
     /// The node gets a series of one request. This is another kind of entry than [`simulation::At::ask`] makes, so
-    /// exchanging the two changes the digest of a schedule: the recorded hash that shows that a released run is still
-    /// the same.
+    /// exchanging the two changes the digest of a schedule: the recorded hash that shows that a token still names the
+    /// same run.
     pub fn once<R>(self, node: NodeId, request: Ask<R>) -> Entry<R> {
         simulation::at(self.at_ms).ask_repeatedly(node, request, 1, 0)
     }

@@ -144,7 +144,7 @@ enum CrashCase {
 /// Two or three nodes that crash between events, and between an answer and the sync that should have come before it.
 /// Also returns the number of nodes. The first schedules are short, so that a failure in them has a short report.
 pub(crate) fn crashing_steps<R>(draw: &mut Draw) -> (usize, Vec<Entry<R>>) {
-    // Every second run is of the simplest kind. Only released replay tokens depend on the positions of the others.
+    // Every second run is of the simplest kind. Only replay tokens depend on the positions of the others.
     let case = match draw.index % 8 {
         1 | 5 => CrashCase::FewAndOneAfterABurst,
         3 => CrashCase::ManyAtRandom,

@@ -56,7 +56,8 @@ pub(crate) fn all_are_stamped<X: Stamping>(history: &History<X>) -> Verdict {
     let Some((event, given)) = answers.first_key_value() else { return Ok(()) };
     let (last, _) = &given[given.len() - 1];
     let happened = format!("{} reported {}, which matches no request", last.node, event.as_noun());
-    Err(violation(ONLY_EVENTS, happened, "timestamps only for requested events and for arriving messages", given))
+    let expected = "timestamps only for requested events and for arriving messages";
+    Err(violation(ONLY_EVENTS, happened, expected, given).about([last.node]))
 }
 
 /// Whether the sender crashed while the message of this request may have been waiting. It may then send the message
@@ -134,7 +135,7 @@ fn is_stamped<X: Stamping>(asked: &TimedFact<X>, event: Event, given: &Answers<'
     let violation = violation(title, happened, expected, given);
     let violation = violation.because(asked.event);
     Err(if given.is_empty() {
-        violation.with_remark_at_us(asked.at_us, lane(asked.node), "has given no timestamp")
+        violation.about([asked.node]).with_remark_at_us(asked.at_us, lane(asked.node), "has given no timestamp")
     } else {
         violation
     })
@@ -233,26 +234,25 @@ impl Delivery {
         let min_copies = *copies.start();
         let max_copies = *copies.end();
         let unanswered = || if X::may_refuse(history) { STAMP_OR_REFUSAL } else { STAMPED };
-        let (title, happened) = if given.is_empty() && min_copies > 0 {
-            (unanswered(), format!("{to} gave no timestamp for the {receipt}"))
+        let (title, happened, named) = if given.is_empty() && min_copies > 0 {
+            (unanswered(), format!("{to} gave no timestamp for the {receipt}"), vec![to])
         } else if !copies.contains(&given.len()) {
             let arrived = if max_copies == 1 { "once" } else { "twice" };
             let at_most = if min_copies < max_copies { "at most " } else { "" };
             let title = if given.len() < min_copies { unanswered() } else { ONE_FOR_EACH_COPY };
             let responses = plural(given.len() as u64, "response");
-            (title, format!("message {} arrived {at_most}{arrived}, but got {responses}", receipt.number()))
+            (title, format!("message {} arrived {at_most}{arrived}, but got {responses}", receipt.number()), vec![])
         } else if given.iter().any(|(observed, _)| observed.node != to || !(observed.on_arrival || from == to)) {
             // A node may deliver a message to itself without the network, and so outside a message handler.
-            (AT_ONCE, format!("the response to the {receipt} came too late or from the wrong node"))
+            (AT_ONCE, format!("the response to the {receipt} came too late or from the wrong node"), vec![])
         } else if min_copies > 0 && given.iter().any(|(observed, _)| observed.at_ms() > due_ms) {
             let duty = format!("{from} had to send it within {SEND_MS} ms of the request at {asked_ms} ms");
-            (SENT_IN_TIME, format!("{to} {} too late: {duty}", receipt.as_action()))
+            (SENT_IN_TIME, format!("{to} {} too late: {duty}", receipt.as_action()), vec![to, from])
         } else {
             return Ok(());
         };
-        let violation =
-            violation(title, happened, format!("one response from {to} each time the message arrives"), given)
-                .because(request);
+        let expected = format!("one response from {to} each time the message arrives");
+        let violation = violation(title, happened, expected, given).about(named).because(request);
         if !given.is_empty() {
             return Err(violation);
         }

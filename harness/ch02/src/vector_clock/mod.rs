@@ -65,7 +65,7 @@ const MERGING: &str = "merging_gives_the_least_upper_bound";
 const SURVIVES_CRASHES: &str = "a_crash_forgets_nothing";
 
 fn assemble(nodes: Nodes<Vectors>) -> Exercise {
-    // The file fixes the indices of the released runs, so that their replay tokens keep naming the same runs.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch02", "vector_clock", nodes, table, world::playground())
 }

@@ -130,6 +130,7 @@ fn not_smaller_violation(cause: &StampedEvent, effect: &StampedEvent, order: Ord
     );
     let expected = "a smaller vector for the first event, because it could have influenced the second";
     Violation::of(SMALLER, happened, expected, comparison_in_words(cause, effect, order))
+        .about([cause.node, effect.node])
         .at(effect.at)
         .because(cause.at)
 }
@@ -144,7 +145,10 @@ fn not_concurrent_violation(one: &StampedEvent, other: &StampedEvent, order: Ord
         order_in_words(order)
     );
     let expected = "concurrent vectors, because neither event could have influenced the other";
-    Violation::of(title, happened, expected, comparison_in_words(one, other, order)).at(other.at).because(one.at)
+    Violation::of(title, happened, expected, comparison_in_words(one, other, order))
+        .about([one.node, other.node])
+        .at(other.at)
+        .because(one.at)
 }
 
 /// How the vectors of two events compare: "{n1: 1} is smaller than {n1: 2}".
@@ -189,6 +193,7 @@ pub fn names_only_known(traffic: &Traffic<Vector>, late: Option<NodeId>, evidenc
                 format!("no entry for {unknown_node}, because no event there could have influenced this one"),
                 stamp.stamp.to_string(),
             )
+            .about([stamp.node, *unknown_node])
             .at(stamp.at));
         }
     }
@@ -216,7 +221,8 @@ fn nothing_is_learned(history: &History) -> Verdict {
         format!("{node} has heard from no other node{only_asked}, but its own vector has an entry for {unknown_node}"),
         format!("an entry only for {node}: a node learns nothing from the vectors that it compares or merges"),
         given.stamp.to_string(),
-    );
+    )
+    .about([node, unknown_node]);
     Err(question.into_iter().fold(violation.at(given.at), |violation, (_, asked, _)| violation.because(asked.event)))
 }
 
@@ -225,7 +231,7 @@ pub fn compares(history: &History, evidence: &mut Evidence) -> Verdict {
     for (index, asked, request) in history.requests() {
         let Request::Compare(one, other) = request else { continue };
         let compared = |answer: &Answer| if let Answer::Compared(order) = answer { Some(*order) } else { None };
-        let (answer, event) = answer_to(history, index, compared)?;
+        let (answer, event) = answer_to(history, index, [], compared)?;
         let expected = order(one, other);
         evidence.count(EACH_ORDER[expected as usize]);
         if answer != expected {
@@ -264,7 +270,7 @@ pub fn merges(history: &History, evidence: &mut Evidence) -> Verdict {
     for (index, asked, request) in history.requests() {
         let Request::Merge(one, other) = request else { continue };
         let merged = |answer: &Answer| if let Answer::Merged(vector) = answer { Some(vector.clone()) } else { None };
-        let (answer, event) = answer_to(history, index, merged)?;
+        let (answer, event) = answer_to(history, index, [], merged)?;
         let mut expected = one.clone();
         for (node, count) in &other.0 {
             let entry = expected.0.entry(*node).or_default();
@@ -336,6 +342,7 @@ fn receipts_are_atomic(traffic: &Traffic<Vector>) -> Verdict {
                     format!("all of that message's vector, {}, or none of it", sent.stamp),
                     after.stamp.to_string(),
                 )
+                .about([after.node, known.node])
                 .by_fine_print("Interrupted receipts")
                 .at(after.at)
                 .because(sent.at));
@@ -363,6 +370,7 @@ fn counts_are_not_reused(traffic: &Traffic<Vector>) -> Verdict {
                     format!("a count for {} that is greater than in the earlier vector, {}", after.node, other.stamp),
                     after.stamp.to_string(),
                 )
+                .about([after.node, other.node])
                 .at(after.at)
                 .because(other.at));
             }
@@ -392,6 +400,7 @@ fn greater_than_before(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Ve
                 format!("a vector greater than {old}"),
                 format!("{new}, for {}", after.event.as_noun()),
             )
+            .about([before.node])
             .at(after.at)
             .because(before.at));
         }

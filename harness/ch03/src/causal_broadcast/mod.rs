@@ -51,7 +51,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Broadcasting>) -> Exercise {
-    // The file fixes the indices of the runs that have been released, so that their replay tokens stay valid.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch03", "causal_broadcast", nodes, table, world::playground())
 }

@@ -56,7 +56,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Gossiping>) -> Exercise {
-    // The file fixes the indices of the runs that have been released, so that their replay tokens stay valid.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch03", "gossip_broadcast", nodes, table, world::playground())
         .with_ungraded(move |request| harness::costs::serve(request, || costs::measure(nodes)))

@@ -50,7 +50,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Multicasting>) -> Exercise {
-    // The file fixes the indices of the runs that have been released, so that their replay tokens stay valid.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch03", "total_order", nodes, table, world::playground())
 }

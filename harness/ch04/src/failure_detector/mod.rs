@@ -47,7 +47,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Detection>) -> Exercise {
-    // The file fixes the indices of the runs that have been released, so that their replay tokens stay valid.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch04", "failure_detector", nodes, table, world::playground())
 }

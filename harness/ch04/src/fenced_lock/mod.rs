@@ -69,7 +69,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Locks>) -> Exercise {
-    // The file fixes the indices of the runs that have been released, so that their replay tokens stay valid.
+    // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch04", "fenced_lock", nodes, table, world::playground::playground())
 }
@@ -108,7 +108,7 @@ macro_rules! all {
 ///
 /// [`harness::exercise::table`] explains the notation.
 ///
-/// `any_lease` varies the lease of a scenario, and `with_spare_draw` only keeps its released runs the same.
+/// `any_lease` varies the lease of a scenario, and `with_spare_draw` only makes a draw that replay tokens depend on.
 #[rustfmt::skip]
 fn table() -> Table<Locks> {
     vec![

@@ -247,7 +247,7 @@ pub fn expiring(draw: &mut Draw) -> Schedule {
 /// value.
 pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     const KEY_WITH_EMPTY_VALUE: u32 = 77;
-    // The first failing run is reported, so the first few are kept simple. Only the released runs depend on the five.
+    // The first failing run is reported, so the first few are kept simple. Only replay tokens depend on the five.
     let may_write = draw.index >= 5;
     let Plan { setup, mut entries } = changed_elsewhere(draw);
     entries.extend([Entry::Missing { key: 1 }, Entry::Missing { key: 2 }]);

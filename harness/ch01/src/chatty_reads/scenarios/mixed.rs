@@ -63,7 +63,7 @@ fn random_schedule(random: &mut Random, focus: Focus, scale: u64) -> Schedule {
     let policy = random_policy(random, focus, key_count, scale);
     let Workload { mut entries, writes, end_ms } = random_workload(random, focus, keys, &policy, scale);
     for &key in keys {
-        // Only the first calls for a key can have faults. Nothing but the released runs depends on how many.
+        // Only the first calls for a key can have faults. Only replay tokens depend on how many.
         for nth in 1..=8 {
             entries.extend(call_faults(random, key, nth, scale));
         }

@@ -33,7 +33,7 @@ enum Race {
 /// A fetch and the first write of a key at the same time, one of them slow, followed by reads. A second write may
 /// overlap the first, and another key may be fetched meanwhile.
 pub(super) fn race(draw: &mut Draw, from_ms: u64, key: u32) -> Vec<Entry> {
-    // The first failing run is reported, and a counterexample with one write is easier to read. Only the released runs
+    // The first failing run is reported, and a counterexample with one write is easier to read. Only replay tokens
     // depend on how many runs are kept that simple.
     let two_writes_weight = if draw.index < 5 { 0 } else { 2 };
     let kinds = [(2, Race::SlowFetch), (1, Race::SlowWrite), (1, Race::BothSlow), (two_writes_weight, Race::TwoWrites)];

@@ -27,7 +27,7 @@ enum ScatteredQuery {
 }
 
 impl ScatteredQuery {
-    /// Each special query gets one run in eight. Only the released runs depend on which one.
+    /// Each special query gets one run in eight. Only replay tokens depend on which one.
     fn of_run(index: u64) -> Self {
         match index % 8 {
             1 => Self::CustomersOnly,
@@ -150,7 +150,7 @@ impl Gap {
     /// The number of runs after which the cases repeat.
     const CYCLE: u64 = 8;
 
-    /// Every case comes up in each cycle. Only the released runs depend on their order.
+    /// Every case comes up in each cycle. Only replay tokens depend on their order.
     fn of_run(index: u64) -> Self {
         match index % Self::CYCLE {
             0 => Gap::NoRowPasses,

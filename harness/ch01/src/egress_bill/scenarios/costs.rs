@@ -141,7 +141,7 @@ pub fn cheap_and_expensive(draw: &mut Draw, size: Size) -> Schedule {
 pub fn lopsided(draw: &mut Draw, home: Home) -> Schedule {
     let case = draw.index as usize % (COLUMNS.len() + 1);
     let group_by = COLUMNS.get(case);
-    // The six runs have to include both values of each flag. Only the released runs depend on which run has which.
+    // The six runs have to include both values of each flag. Only replay tokens depend on which run has which.
     let is_home_fast = case % 3 == 1;
     let needs_expensive_again = home == Home::Down && case != 3;
     let is_home_down = home == Home::Down;

@@ -41,7 +41,7 @@ enum OtherQueries {
 /// Any table, faults and queries within the limits. Finds bugs that need a combination of them. The extremes that are
 /// slow to run are chosen by index, so that every seed has the same number of them.
 pub fn anything(draw: &mut Draw) -> Schedule {
-    // Each modulus says how rare a case is. The remainders are arbitrary, but the released runs depend on them.
+    // Each modulus says how rare a case is. The remainders are arbitrary, but replay tokens depend on them.
     let has_no_partitions = draw.index % 18 == 15;
     let has_quick_replies = draw.index.is_multiple_of(4);
     let earlier_outages = 1 + draw.index as usize / 2 % Region::ALL.len();

@@ -1,7 +1,7 @@
 //! Random scenarios in which all faults and limits meet. Each dimension is drawn on its own, often at an extreme.
 //!
 //! The times of a run are scaled by its `unit_ms`. The lists of ranges are a spread from short to long, and a weighted
-//! list has pairs of a weight and a value. Only the released runs depend on the exact weights.
+//! list has pairs of a weight and a value. Only replay tokens depend on the exact weights.
 
 use std::ops::RangeInclusive;
 

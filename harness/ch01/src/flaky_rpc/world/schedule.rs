@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn the_plain_text_is_that_of_released_tokens() {
+    fn the_plain_text_is_the_one_that_tokens_depend_on() {
         assert_eq!(
             calls(0, false).to_string(),
             "client 1 makes 3 calls from 0 ms on, one every 0 ms, for 100 cents and one more each time"

@@ -130,8 +130,9 @@ pub fn gives_up_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     let policy = &history.policy;
     let window = |since_ms: u64| since_ms + policy.give_up_ms..=since_ms + policy.give_up_ms + policy.usual_ms;
     // The start and the end of each long period without a result, and of the last such period.
-    let mut silences = records.silences_ms.iter().copied().chain([(records.last_result_ms, history.ended_ms)]);
-    let overdue = silences.clone().find(|(since_ms, until_ms)| until_ms > window(*since_ms).end());
+    let last = (records.last_result_ms, history.ended_ms, records.last_result);
+    let mut silences = records.silences_ms.iter().copied().chain([last]);
+    let overdue = silences.clone().find(|(since_ms, until_ms, _)| until_ms > window(*since_ms).end());
     let happened = match &history.outcome {
         Outcome::Returned(Err(JobError::Poisoned { task, .. })) if records.poisoned.is_empty() => {
             let happened = format!("{}, and was reported as poisoned too soon", describe_executions(history, task.id));
@@ -141,7 +142,7 @@ pub fn gives_up_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         }
         _ if overdue.is_some() => "the job did not give up in time",
         Outcome::Returned(Err(JobError::NoWorkers)) => {
-            if silences.any(|(since_ms, _)| window(since_ms).contains(&history.ended_ms)) {
+            if silences.any(|(since_ms, ..)| window(since_ms).contains(&history.ended_ms)) {
                 evidence.count(WITHOUT_WORKERS);
                 // The wait was long enough. But if the workers were back in time, it was the coordinator's own fault.
                 return if all_are_back_in_time(history) { succeeds(history) } else { Ok(()) };
@@ -150,14 +151,18 @@ pub fn gives_up_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         }
         _ => return Ok(()),
     };
-    let since_ms = overdue.map_or(records.last_result_ms, |(since_ms, _)| since_ms);
+    let (since_ms, _, result) = overdue.unwrap_or(last);
     let (due_ms, latest_ms) = window(since_ms).into_inner();
     let happened = format!(
         "{happened}: it began waiting for a result at {since_ms} ms, and `give_up_ms` is {}",
         policy.give_up_ms
     );
     let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result arrives");
-    let violation = |title| Violation::of(title, happened, expected, describe_outcome(history));
+    let given_then = records.executions.iter().find(|it| it.at_ms == since_ms).and_then(|it| it.arrival);
+    let violation = |title| {
+        let violation = Violation::of(title, happened, expected, describe_outcome(history));
+        result.into_iter().chain(given_then).fold(violation, Violation::because)
+    };
     Err(match overdue {
         Some(_) => violation(PATIENCE).with_remark_at_ms(latest_ms, COORDINATOR, "the job is still waiting"),
         None => violation(WAITS_LONG_ENOUGH).at(history.ended),

@@ -224,8 +224,9 @@ impl Grid {
         match result {
             Ok(_) => {
                 let since_ms = std::mem::replace(&mut state.records.last_result_ms, now_ms);
+                let previous = std::mem::replace(&mut state.records.last_result, event);
                 if now_ms + SLACK_MS >= since_ms + self.schedule.setup.policy.give_up_ms {
-                    state.records.silences_ms.push((since_ms, now_ms));
+                    state.records.silences_ms.push((since_ms, now_ms, previous));
                 }
                 if state.open.remove(&task).is_some() {
                     state.records.done += 1;

@@ -41,8 +41,11 @@ pub struct Records {
     pub repeated: Vec<Repeated>,
     /// When the latest result arrived; the start of the job if there is no result yet.
     pub last_result_ms: u64,
-    /// The intervals without a result that lasted almost `give_up_ms` or longer, and then ended with a result.
-    pub silences_ms: Vec<(u64, u64)>,
+    /// The trace event for that result.
+    pub last_result: Option<EventId>,
+    /// The intervals without a result that lasted almost `give_up_ms` or longer, and then ended with a result. Each
+    /// has the trace event for the result before it.
+    pub silences_ms: Vec<(u64, u64, Option<EventId>)>,
     /// The tasks that failed on enough workers to count as poisoned, in that order.
     pub poisoned: Vec<Poisoned>,
     /// The returns of dead and broken workers.

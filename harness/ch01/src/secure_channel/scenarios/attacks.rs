@@ -5,7 +5,7 @@
 //! to 1000 (their end).
 //!
 //! `draw.index` is the number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that
-//! released replay tokens keep naming the same runs.
+//! replay tokens keep naming the same runs.
 //!
 //! The terms *end* and *goodbye* are defined in `secure_channel/mod.rs`.
 

@@ -1,8 +1,8 @@
 //! TLS sessions with a peer that must be refused: it has a bad certificate, speaks the wrong protocol, or stalls.
 //!
 //! `Cast::Only` names the end under test. A [`Pose`] is the way in which its peer misbehaves. `draw.index` is the
-//! number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that released replay tokens
-//! keep naming the same runs.
+//! number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that replay tokens keep naming
+//! the same runs.
 //!
 //! The term *end* is defined in `secure_channel/mod.rs`.
 
@@ -31,7 +31,7 @@ fn misbehaving_peer(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
     // Every third run (2, 5, ...) is honest, and uses up no pose.
     let earlier_honest_runs = draw.index / 3;
     let (who, what) = poses[(draw.index - earlier_honest_runs) as usize % poses.len()];
-    // These variations need a peer that misbehaves, as in runs 4 and 6. Only the released runs depend on that choice.
+    // These variations need a peer that misbehaves, as in runs 4 and 6. Only replay tokens depend on that choice.
     let has_short_chains = draw.index == 4;
     let drops_failed_channel = matches!(draw.index, 4 | 6);
 
@@ -201,7 +201,7 @@ pub fn odd_timeouts(draw: &mut Draw) -> Schedule {
 /// Ends that never complete the handshake, or only just in time. Finds a timeout that is missing, fires early, or
 /// restarts with each read.
 pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
-    // Only replay tokens from earlier releases reach the runs with a long timeout.
+    // A check does not reach the runs with a long timeout, but a replay token can name them.
     let has_long_timeout = draw.index >= 8;
     // This matters only in the honest runs: the client is slow in run 2, and the server in run 5.
     let slow_side = Side::ALL[draw.index as usize / 3 % 2];

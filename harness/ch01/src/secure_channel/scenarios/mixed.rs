@@ -61,8 +61,8 @@ pub(super) fn delivery(draw: &mut Draw, from: Side, at_ms: u64) -> Vec<Entry> {
 
 /// Behaviour of the peer `who` that TLS allows but few peers show: key updates, and only the mandatory algorithms.
 pub(super) fn rare_tls(draw: &Draw, who: Side) -> Vec<Entry> {
-    // The sides alternate with each run, and these periods give both of them each behaviour. Only the released runs
-    // depend on the exact pattern.
+    // The sides alternate with each run, and these periods give both of them each behaviour. Only replay tokens depend
+    // on the exact pattern.
     let updates_keys = draw.index % 4 < 2;
     let is_bare = draw.index.is_multiple_of(3) || who == Side::Client && draw.index % 4 == 1;
     let mut entries = Vec::from_iter(updates_keys.then_some(Entry::UpdatesKeys { who }));

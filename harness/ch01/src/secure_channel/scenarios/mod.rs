@@ -2,8 +2,8 @@
 //! messages and faults of one TLS session.
 //!
 //! `draw.index` is the number of the run, and selects among the cases of a scenario. The numbers that a scenario gets
-//! in a normal check are in `released_runs.txt`. They have gaps, because released replay tokens must keep naming the
-//! same runs. `draw.case` picks from a list by that number, modulo the length of the list.
+//! in a normal check are in `released_runs.txt`. They have gaps, because replay tokens must keep naming the same runs.
+//! `draw.case` picks from a list by that number, modulo the length of the list.
 //!
 //! The term *end* is defined in `secure_channel/mod.rs`.
 

@@ -2,8 +2,7 @@
 //! hostile. The receiver must refuse an invalid frame at once, and must not allocate much memory for any frame.
 //!
 //! `draw.index` is the number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that
-//! released replay tokens keep naming the same runs. Each scenario spreads its cases over the numbers that it has
-//! there.
+//! replay tokens keep naming the same runs. Each scenario spreads its cases over the numbers that it has there.
 
 use explore::Plan;
 use harness::exercise::Draw;

@@ -5,7 +5,7 @@
 //! frames have a known size.
 //!
 //! `draw.index` is the number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that
-//! released replay tokens keep naming the same runs.
+//! replay tokens keep naming the same runs.
 
 use explore::Plan;
 use harness::exercise::Draw;

@@ -150,7 +150,7 @@ pub fn lone(draw: &mut Draw) -> Schedule {
     const SHORT_MS: RangeInclusive<u64> = 1..=9;
     const USUAL_MS: RangeInclusive<u64> = 20..=60;
     const LONG_MS: RangeInclusive<u64> = 500..=3_000;
-    // The periods 8, 3 and 4 mix the variants over the runs. Only the released runs depend on which run has which.
+    // The periods 8, 3 and 4 mix the variants over the runs. Only replay tokens depend on which run has which.
     let linger_range_ms = match draw.index % 8 {
         1 => SHORT_MS,
         4 | 6 => LONG_MS,

@@ -192,7 +192,7 @@ fn stopped_clocks(draw: &mut Draw, count: usize) -> Vec<Entry> {
 /// time and the count of a receipt.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     const RANDOM_EVENTS: u32 = 20;
-    // Clocks stop in one run of four. Only released replay tokens depend on which one it is.
+    // Clocks stop in one run of four. Only replay tokens depend on which one it is.
     let clocks_stop = draw.index % 4 == 2;
     let count = draw.random.random_range(2..=MAX_NODES);
     let mut entries = traffic::steps_on_a_bad_network(draw, count, RANDOM_EVENTS);

@@ -113,7 +113,7 @@ fn receipts_at_a_full_count(draw: &mut Draw, request: Option<Entry>) -> Schedule
     const SAME_MS: i64 = 0;
     const NEXT_MS: i64 = 1;
     let sender_offset_ms = draw.case(&[SAME_MS, PREVIOUS_MS, SAME_MS, NEXT_MS, -TOLERATED_SKEW_MS, SAME_MS]);
-    // A period of five meets each of the six offsets in turn. Of the released runs, those with the indices 0 and 35
+    // A period of five meets each of the six offsets in turn. In a normal check, the runs with the indices 0 and 35
     // have it.
     let sender_is_full = draw.index.is_multiple_of(5);
     let clock_goes_back = draw.case(&[false, true]);

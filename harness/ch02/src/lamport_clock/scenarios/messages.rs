@@ -268,7 +268,7 @@ impl ExtraFault {
 pub fn troubled(draw: &mut Draw) -> Schedule {
     const RANDOM_EVENTS: u32 = 20;
     let extra_fault = ExtraFault::of_run(draw);
-    // One of the simple runs has a burst. Only released replay tokens depend on which one it is.
+    // One of the simple runs has a burst. Only replay tokens depend on which one it is.
     let has_burst = draw.index == 4;
     let nodes = draw.random.random_range(2..=MAX_NODES);
     let mut entries = traffic::steps_on_a_bad_network(draw, nodes, RANDOM_EVENTS);

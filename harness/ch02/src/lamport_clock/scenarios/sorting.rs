@@ -59,7 +59,7 @@ pub fn sort_lists(draw: &mut Draw, lists: Lists) -> Schedule {
 /// The requests and faults that only runs with [`Lists::Long`] have.
 fn long_sort_requests(draw: &mut Draw, nodes: usize) -> Vec<Entry<Request>> {
     // `released_runs.txt` gives the runs with long lists the indices 10 to 28. Any two of them could have the burst,
-    // but released replay tokens name these.
+    // but replay tokens name these.
     let has_burst = matches!(draw.index, 18 | 28);
     // From run to run, the bits in which the times differ move through the whole word. The 34 makes the first of those
     // runs, with index 10, begin at bit 0.

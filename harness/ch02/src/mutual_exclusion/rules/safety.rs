@@ -45,12 +45,8 @@ impl Monitor<Locking> for Exclusion {
             _ if self.is_void => {}
             (Some(Phase::Inside), _) if self.first(Phase::Inside).is_some() => {
                 let happened = format!("{node} entered while another node was inside");
-                return Err(Violation::of(
-                    ONE_AT_A_TIME,
-                    happened,
-                    "at most one node is inside at a time",
-                    "two nodes are inside",
-                ));
+                let expected = "at most one node is inside at a time";
+                return Err(Violation::of(ONE_AT_A_TIME, happened, expected, "two nodes are inside").about([node]));
             }
             (Some(Phase::Idle), _) => drop(self.phases.remove(&node)),
             (Some(phase), _) => drop(self.phases.insert(node, phase)),
@@ -58,12 +54,8 @@ impl Monitor<Locking> for Exclusion {
             (None, Fact::Told(Answer::Entered)) => {
                 let why = if self.phase(node) == Phase::Inside { "was already inside" } else { "was not waiting" };
                 let happened = format!("{node} output `Entered` although it {why}");
-                return Err(Violation::of(
-                    ONLY_WHILE_WAITING,
-                    happened,
-                    "one `Entered` for each `Enter`",
-                    "an `Entered` without a request",
-                ));
+                let (expected, actual) = ("one `Entered` for each `Enter`", "an `Entered` without a request");
+                return Err(Violation::of(ONLY_WHILE_WAITING, happened, expected, actual).about([node]));
             }
             (None, _) => {}
         }
@@ -98,7 +90,7 @@ impl Monitor<Locking> for Exclusion {
                 let asked = asked.expect("a node that waits was asked");
                 let actual =
                     format!("{other} and {node} are both inside; {node} was asked at {} ms", asked.at_us / 1_000);
-                Violation { happened, actual, ..violation }.because(entry.event).because(asked.event)
+                Violation { happened, actual, ..violation }.about([other]).because(entry.event).because(asked.event)
             }
             _ => Violation { happened: format!("at {at_ms} ms, {}", violation.happened), ..violation },
         }
@@ -129,7 +121,8 @@ impl Monitor<Locking> for Progress {
                 format!("{node} is still waiting, although no node is inside and the run is stable"),
                 format!("some node enters within {RIVALS_MS} ms"),
                 "no node enters",
-            )),
+            )
+            .about([node])),
             _ => Ok(()),
         }
     }
@@ -193,6 +186,7 @@ pub fn no_greeting_is_invented(history: &History) -> Verdict {
                     "only greetings that were sent to this node",
                     format!("greeting {number}"),
                 )
+                .about([node])
                 .at(observed.event));
             }
             _ => {}
@@ -260,6 +254,7 @@ fn overtaken(
         format!("{other}, which was asked to enter at {} ms, enters before {node}", first.at_ms()),
         format!("{node} entered at {} ms, while {other} was still waiting", entry.at_ms()),
     )
+    .about([node, other])
     .at(entry.event)
     .because(first.event)
     .because(greeting.event)

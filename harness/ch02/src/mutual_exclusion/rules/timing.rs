@@ -93,6 +93,7 @@ pub fn a_free_lock_is_taken(history: &History) -> Verdict {
                 format!("{} enters at {} ms", observed.node, ms_of_us(observed.at_us))
             }),
         )
+        .about(waiting.iter().copied())
         .with_remark_at_us(due_us, Lane::from(waiting[0]), "still waits, and the lock is free")
         .because(since.event);
         Err(waiting.iter().filter_map(last_request).fold(violation, Violation::because))
@@ -122,6 +123,7 @@ pub fn first_come_first_served(history: &History, evidence: &mut Evidence) -> Ve
                     format!("{other} enters first, because it was asked more than {MESSAGE_MS} ms earlier"),
                     format!("{node} entered at {} ms, while {other} was still waiting", entry.at_ms()),
                 )
+                .about([node, other])
                 .at(entry.event)
                 .because(first.asked.event)
                 .because(asked.event));
@@ -157,6 +159,7 @@ pub fn greetings_arrive(history: &History) -> Verdict {
                     format!("it is output at {} ms", ms_of_us(*at_us))
                 }),
             )
+            .about([to, from])
             .with_remark_at_us(due_us, Lane::from(to), format!("has not output greeting {number}"))
             .because(asked.event));
         }
@@ -232,6 +235,7 @@ pub fn idle_nodes_are_silent(history: &History) -> Verdict {
                 format!("no message after {SILENCE_MS} ms with nothing to do{}", once_stable(history, busy_us)),
                 format!("a message after {} ms", at_ms - since_ms),
             )
+            .about([from, to])
             .with_remark_at_us(
                 sends.at_us,
                 Lane::from(from),

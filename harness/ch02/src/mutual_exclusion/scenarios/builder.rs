@@ -115,8 +115,8 @@ pub enum Sizes {
 
 impl Sizes {
     /// The size of the run with this number. The positions of the rare sizes in the cycle of 40 runs matter only to
-    /// released replay tokens: `released_runs.txt` has the large runs at 13, 16, 19, 22 and 35, and the slow ones at
-    /// 14, 15, 20, 25, 30 and 31.
+    /// replay tokens: `released_runs.txt` has the large runs at 13, 16, 19, 22 and 35, and the slow ones at 14, 15, 20,
+    /// 25, 30 and 31.
     fn of_run(self, index: u64) -> Size {
         match (self, index % 40) {
             (Sizes::Usual, _) => USUAL,

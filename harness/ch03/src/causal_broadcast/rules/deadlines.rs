@@ -106,7 +106,7 @@ impl<'a> Timeline<'a> {
         let late = delivery.map(|late| format!("a delivery at {}", format_time(late.at_us)));
         let actual = late.unwrap_or_else(|| "no delivery in the whole run".to_owned());
         let actual = format!("{actual}; {}", self.describe_progress(record, node, due_us));
-        let violation = Violation::of(title, happened, expected, actual);
+        let violation = Violation::of(title, happened, expected, actual).about([node, record.id.origin]);
         let lane = Lane::from(node);
         Err(violation
             .with_remark_at_us(due_us, lane, format!("has not delivered {}", self.log.name(record.id)))
@@ -210,7 +210,7 @@ impl<'a> Timeline<'a> {
             let describe_start = || format!("the survivor {} delivered it", first.node);
             let reached =
                 self.reaches_survivors(ALL_OR_NONE, record, first, "the first delivery by a survivor", describe_start);
-            reached.map_err(|violation| violation.because(first.event))?;
+            reached.map_err(|violation| violation.about([first.node]).because(first.event))?;
         }
         Ok(())
     }

@@ -56,12 +56,8 @@ impl Deliveries {
             ),
         };
         let title = if requests == 0 { ONLY_REQUESTED } else { ONCE };
-        Violation::of(
-            title,
-            happened,
-            "at most one delivery at each node for each request",
-            "a delivery without a request",
-        )
+        let expected = "at most one delivery at each node for each request";
+        Violation::of(title, happened, expected, "a delivery without a request").about([node, origin])
     }
 
     /// Checks that a node which delivers this message has already delivered its causes.
@@ -80,7 +76,7 @@ impl Deliveries {
         let happened = format!("{node} delivered {message} without first delivering {missing}");
         let expected = format!("{missing} first, because {origin} {why}");
         let title = if cause.origin == origin && self.part != Part::Causes { ORIGIN_ORDER } else { CAUSES_FIRST };
-        Err(Violation::of(title, happened, expected, format!("{message} first")))
+        Err(Violation::of(title, happened, expected, format!("{message} first")).about([node, origin, cause.origin]))
     }
 }
 
@@ -158,7 +154,8 @@ impl Monitor<Broadcasting> for AtOnce {
                     format!("{origin} was asked to broadcast message {value}, but did not deliver it at once"),
                     "a delivery before the request's handler ends",
                     "the handler ended without it",
-                ));
+                )
+                .about([origin]));
             }
         }
         Ok(())

@@ -68,7 +68,7 @@ pub fn unheard(draw: &mut Draw) -> Schedule {
 
 /// `crash_probability` is the share of the runs of two nodes in which one crashes.
 fn nothing_arrives(draw: &mut Draw, crash_probability: f64) -> Schedule {
-    // One run in four is long. Which one matters only to released replay tokens.
+    // One run in four is long. Which one matters only to replay tokens.
     let is_long = draw.index % 4 == 2;
     let mut builder = BroadcastBuilder::with_nodes(draw, 2..=4);
     let nodes = builder.nodes.clone();

@@ -93,7 +93,7 @@ fn answer_each_other(mut builder: BroadcastBuilder, speakers: usize) -> Schedule
 /// that know the question may crash. Finds nodes that stop waiting for a cause, or hold up unrelated messages behind
 /// it.
 pub fn stuck(draw: &mut Draw) -> Schedule {
-    // In one run of four, the wait outlasts a timeout of a minute. Which run matters only to released replay tokens.
+    // In one run of four, the wait outlasts a timeout of a minute. Which run matters only to replay tokens.
     let is_long = draw.index % 4 == 2;
     let crash_probability = 0.5;
     lacks_the_question(draw, is_long, crash_probability)

@@ -141,7 +141,8 @@ impl Monitor<Bank> for Books {
             format!("{open} still has no response after {PATIENCE_MS} ms without a fault"),
             format!("a response to every open request within {PATIENCE_MS} ms"),
             "none",
-        ))
+        )
+        .about([open.client]))
     }
 
     fn blamed(&self) -> Option<NodeId> {
@@ -248,7 +249,7 @@ impl Books {
                 let happened = format!("{node} responded with tag {tag}, but has no open request with that tag");
                 let expected = "one response to each request, and none to requests from before the client's last crash";
                 let actual = format!("an extra response, with balance {}", receipt.balance);
-                let violation = Violation::of(ONLY_OPEN, happened, expected, actual);
+                let violation = Violation::of(ONLY_OPEN, happened, expected, actual).about([node]);
                 return Err(Box::new(Mistake { kind: STRAY, named: Vec::new(), violation }));
             }
             Fact::Shows(Some(holds)) => {
@@ -304,7 +305,7 @@ impl AccountState {
             format!("the receipt for {deposit} shows balance {balance}, which that deposit can't have produced");
         let expected = "the balance right after the request's own deposit, so a different one for each request";
         let named = neighbours.chain([&self.answered[index]]).map(|(_, entry)| entry.id()).collect();
-        let violation = Violation::of(OWN_RECEIPT, happened, expected, actual);
+        let violation = Violation::of(OWN_RECEIPT, happened, expected, actual).about([deposit.client]);
         Box::new(Mistake { kind: RECEIPT, named, violation })
     }
 
@@ -368,7 +369,9 @@ impl AccountState {
             _ if named.is_empty() => SUM_OF_DEPOSITS,
             _ => AT_MOST_ONCE,
         };
-        Box::new(Mistake { kind, named, violation: Violation::of(title, happened, expected, actual) })
+        let clients = other.map(|newest| newest.client).into_iter().chain(named.iter().map(|id| id.client));
+        let violation = Violation::of(title, happened, expected, actual).about([server()]).about(clients);
+        Box::new(Mistake { kind, named, violation })
     }
 }
 

@@ -101,7 +101,7 @@ pub fn in_time<const MISTAKES: u8>(history: &History, evidence: &mut Evidence) -
             let violation = [requested]
                 .into_iter()
                 .chain(late)
-                .fold(violation, |violation, observed| violation.because(observed.event));
+                .fold(violation.about([node]), |violation, observed| violation.because(observed.event));
 
             let violation = if is_fault_free && !history.faults.is_empty() {
                 violation.by_fine_print("Without faults")
@@ -185,7 +185,8 @@ pub fn small_disks(history: &History, evidence: &mut Evidence) -> Verdict {
             "at most {DISK_BYTES} bytes, names of values and logs included, after any number of requests and restarts"
         ),
         format!("{bytes} bytes, after {own} of {node} and {others} of other nodes"),
-    );
+    )
+    .about([node]);
     let at_us = history.facts.iter().rfind(|observed| observed.event <= event).map_or(0, |observed| observed.at_us);
     Err(violation
         .with_remark_at_us(at_us, Lane::from(node), format!("has {bytes} bytes on its disk"))

@@ -70,7 +70,9 @@ fn delivery_times(
                      {at_ms} ms",
                     requested.node
                 );
-                Violation::of(title, happened, format!("{node} delivers it {in_time}"), actual).because(requested.event)
+                Violation::of(title, happened, format!("{node} delivers it {in_time}"), actual)
+                    .about([node, requested.node])
+                    .because(requested.event)
             };
             return Err(match delivery {
                 Some(late) => violation(format!("a delivery at {} ms", late.at_ms())).at(late.event),

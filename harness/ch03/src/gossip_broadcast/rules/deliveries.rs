@@ -41,7 +41,8 @@ impl Once {
         };
         let broken = |happened: &str, expected: &str| {
             let verb = if matches!(answer, Answer::Values(_)) { "responds that it has " } else { "" };
-            Err(Violation::of(ONCE, format!("{node} {happened}"), expected, format!("{node} {verb}{answer}")))
+            Err(Violation::of(ONCE, format!("{node} {happened}"), expected, format!("{node} {verb}{answer}"))
+                .about([node]))
         };
         if let Some(value) = reported.iter().find(|value| !self.handed_in.contains_key(value)) {
             let expected = "only values that some node was asked to broadcast";
@@ -107,7 +108,7 @@ impl Monitor<Gossiping> for Once {
         let silent = |node| {
             Violation::of(ONCE, format!("{node} did not respond to a read request"), "one response, at once", "none")
         };
-        self.open_reads.keys().next().map_or(Ok(()), |node| Err(silent(node)))
+        self.open_reads.keys().next().map_or(Ok(()), |node| Err(silent(node).about([*node])))
     }
 
     fn blamed(&self) -> Option<NodeId> {
@@ -183,7 +184,7 @@ impl Everywhere {
                     plural(has.len() as u64, "value")
                 ),
             );
-            Some((*node, *first, violation))
+            Some((*node, *first, violation.about([*node])))
         })
     }
 }

@@ -109,7 +109,9 @@ fn repaired_in_time(history: &History) -> Verdict {
                 ),
                 false => format!("every node has it by {due_ms} ms, which is {REPAIR_MS} ms after the request"),
             };
-            Violation::of(titles::of_missing(history, node, value), happened, expected, actual).because(requested.event)
+            Violation::of(titles::of_missing(history, node, value), happened, expected, actual)
+                .about([node, origin])
+                .because(requested.event)
         };
         if let Some((read, _)) = reads.iter().find(|(read, has)| read.at_ms() > due_ms && !has.contains(&value)) {
             let failure = format!("was still missing value {value} at {} ms", read.at_ms());

@@ -44,7 +44,8 @@ pub fn is_safe(history: &History) -> Verdict {
             format!("{} was {was} at {} ms, but the handler ended without {done}", requested.node, requested.at_ms()),
             format!("{done} before the handler ends"),
             late.map_or("none".to_owned(), |late| format!("{done} {} ms later", late.at_ms() - requested.at_ms())),
-        );
+        )
+        .about([requested.node]);
         return Err(match late {
             Some(late) => violation.at(late.event).because(requested.event),
             None => violation.at(requested.event),

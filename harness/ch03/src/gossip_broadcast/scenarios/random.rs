@@ -99,7 +99,7 @@ impl FaultMix {
 
     /// A run whose sizes, times and faults are drawn independently of each other, often at their limits.
     fn draw(self, draw: &mut Draw) -> Schedule {
-        // Large clusters are expensive, so one run in eight has one. Which run matters only to released replay tokens.
+        // Large clusters are expensive, so one run in eight has one. Which run matters only to replay tokens.
         let is_large_cluster = draw.case(&[false, false, false, true, false, false, false, false]);
         let large_size = draw.random.random_range(5..MAX_NODES);
         let nodes = if is_large_cluster {

@@ -45,19 +45,22 @@ impl Monitor<Multicasting> for Once {
                 ),
                 "only multicasts that were asked for, each with its sender and its value",
                 format!("value {value} from {sender}"),
-            )),
+            )
+            .about([node, *sender])),
             Some(to) if !to.contains(&node) => Err(Violation::of(
                 ONLY_ADDRESSEES,
                 format!("{node} delivered {}, which was addressed only to {}", noun(delivery), names(to)),
                 "only addressees deliver a multicast",
                 format!("a delivery at {node}"),
-            )),
+            )
+            .about([node, *sender].into_iter().chain(to.iter().copied()))),
             Some(_) if !self.delivered.insert((node, *delivery)) => Err(Violation::of(
                 ONCE,
                 format!("{node} delivered {} twice", noun(delivery)),
                 "one delivery at each addressee, however often a message arrives",
                 format!("two deliveries at {node}"),
-            )),
+            )
+            .about([node, *sender])),
             Some(_) => Ok(()),
         }
     }
@@ -99,24 +102,28 @@ impl Monitor<Multicasting> for OneOrder {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
         let Fact::Told(delivery) = fact else { return Ok(()) };
         let Err(cycle) = self.orders.deliver(node, *delivery) else { return Ok(()) };
-        let happened = match &cycle[..] {
-            [one, other] => format!(
-                "{} delivered {} before {}, but {} delivered them in the opposite order",
-                one.node,
-                noun(&one.earlier),
-                noun(&one.later),
-                other.node
+        let (happened, named) = match &cycle[..] {
+            [one, other] => (
+                format!(
+                    "{} delivered {} before {}, but {} delivered them in the opposite order",
+                    one.node,
+                    noun(&one.earlier),
+                    noun(&one.later),
+                    other.node
+                ),
+                vec![one.node, one.earlier.sender, one.later.sender, other.node],
             ),
             steps => {
                 let nodes: Vec<NodeId> = steps.iter().map(|step| step.node).collect();
-                format!("the orders in which {} delivered multicasts form a cycle", list_in_words(&nodes))
+                (format!("the orders in which {} delivered multicasts form a cycle", list_in_words(&nodes)), nodes)
             }
         };
         let in_words = |Before { node, earlier, later }: &Before<NodeId, Delivered>| {
             format!("{node}: {}, then {}", earlier.name(), later.name())
         };
         let actual = cycle.iter().map(in_words).collect::<Vec<_>>().join("; ");
-        Err(Violation::of(self.promise, happened, "one order of all multicasts that every node follows", actual))
+        let expected = "one order of all multicasts that every node follows";
+        Err(Violation::of(self.promise, happened, expected, actual).about(named))
     }
 
     /// Points at both deliveries of each node in the cycle. The very last one is the violation itself.
@@ -181,7 +188,8 @@ impl Monitor<Multicasting> for Everywhere {
                 format!("{node} had not delivered {sender}'s multicast {value} when time was up"),
                 "every addressee delivers every multicast in the end",
                 format!("no delivery at {node}"),
-            ))
+            )
+            .about([node, sender]))
         })
     }
 
@@ -219,7 +227,8 @@ impl Monitor<Multicasting> for SendersOrder {
             ),
             format!("{node} is an addressee of both, so it delivers value {first} and then value {value}"),
             format!("value {value}, while value {first} was still missing"),
-        ))
+        )
+        .about([*sender, node]))
     }
 
     /// Points at the requests for the multicast that is missing and for the one that has overtaken it.

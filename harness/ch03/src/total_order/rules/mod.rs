@@ -122,7 +122,8 @@ fn check_deadlines(
                 delivery.map_or(format!("no delivery at {node}; {others} delivered it"), |late| {
                     format!("a delivery at {} ms", late.at_ms())
                 }),
-            );
+            )
+            .about([*node, sender]);
             return Err(match delivery {
                 Some(late) => violation.at(late.event),
                 None => {
@@ -198,13 +199,15 @@ pub fn only_participants(history: &History, evidence: &mut Evidence) -> Verdict 
                 format!("no message between them after {until_ms} ms: a multicast allows messages for {TALK_MS} ms"),
                 format!("a message at {at_ms} ms"),
             )
+            .about([from, to, request.node])
             .because(request.event),
             None => Violation::of(
                 ONLY_PARTICIPANTS,
                 format!("{from} sent a message to {to} at {at_ms} ms, but no multicast so far had involved both"),
                 "messages only among the sender and the addressees of a multicast",
                 format!("a message from {from} to {to}"),
-            ),
+            )
+            .about([from, to]),
         };
         return Err(violation.with_remark_at_us(sends.at_us, Lane::from(from), format!("must not send to {to}")));
     }

@@ -33,7 +33,7 @@ pub fn faulty(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
 /// Runs of this shape, mostly with duplicates that are as late as they may be.
 pub fn duplicated(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
-        // The periods 5 and 3 keep the two choices independent. The remainders matter only to released replay tokens.
+        // The periods 5 and 3 keep the two choices independent. The remainders matter only to replay tokens.
         let has_any_faults = draw.index % 5 == 2;
         let has_pause = draw.index.is_multiple_of(3);
         if has_any_faults {
@@ -47,7 +47,7 @@ pub fn duplicated(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
 /// Runs of a generator that chooses its faults itself.
 pub fn own_faults(generator: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
-        // These faults are not used, but released replay tokens depend on the random numbers that they consume.
+        // These faults are not used, but replay tokens depend on the random numbers that they consume.
         Faults::any(&mut draw.random);
         generator(draw)
     }

@@ -66,7 +66,7 @@ impl Disturbance {
                 }
             }
             Self::ClockBack | Self::ClockAhead => {
-                // This is also drawn for a jump back, because released replay tokens depend on the order of draws.
+                // This is also drawn for a jump back, because replay tokens depend on the order of draws.
                 let ahead_ms = any_jump_ahead_ms(script);
                 let by_ms = if self == Self::ClockBack { any_jump_back_ms(script) } else { ahead_ms };
                 script.wait(1);

@@ -287,7 +287,8 @@ fn messages_are_few(timeline: &Timeline<'_>) -> Verdict {
                      any size"
                 ),
                 format!("{messages} {}, sent {}", within(at_ms - from_ms), bursts(counted)),
-            );
+            )
+            .about([*node]);
             return Err(violation.with_remark_at_us(*at_us, Lane::from(*node), "has sent too many messages"));
         }
     }

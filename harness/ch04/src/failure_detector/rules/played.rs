@@ -82,7 +82,7 @@ fn suspicions_are_right(
         let title = if history.up[of.index()] { title } else { CRASH_IS_NOTICED };
         let happened = format!("after {after_ms} ms without a fault, {by} {words}, although {of} is {truth}");
         let violation = Violation::of(title, happened, expected, format!("{by}'s suspects are {suspects:?}"));
-        let violation = with_crash_or_boot(violation, history, of, history.run.end_ms);
+        let violation = with_crash_or_boot(violation.about([by, of]), history, of, history.run.end_ms);
         return Err(violation.with_remark_at_ms(history.run.end_ms, Lane::from(by), words));
     }
     Ok(())

@@ -256,6 +256,7 @@ impl<'a> Timeline<'a> {
                 format!("every node that is up suspects {of} from {from_ms} ms on, {why}"),
                 self.describe(by, of, from_ms),
             )
+            .about([by, of])
             .because(dead.crashed);
             return Err(match early_end {
                 Some(ended) => violation.at(ended.event),
@@ -297,7 +298,7 @@ impl<'a> Timeline<'a> {
         if let Some(earlier) = self.suspicions.iter().rfind(is_earlier) {
             actual += &format!("; the previous suspicion ended at {} ms", earlier.until_ms);
         }
-        let mut violation = Violation::of(title, happened, expected, actual);
+        let mut violation = Violation::of(title, happened, expected, actual).about([by, of]);
         if let Some(restart_ms) = restart_ms {
             violation = with_crash_or_boot(violation, self.history, of, restart_ms);
         }

@@ -42,7 +42,7 @@ fn draw_sizes(draw: &mut Draw) -> Sizes {
     Sizes { nodes, crashes: draw.random.random_range(1..nodes) }
 }
 
-/// Draws sizes and discards them. Without this draw, a released replay token would lead to a different run.
+/// Draws sizes and discards them. Without this draw, a replay token would lead to a different run.
 fn skip_sizes(draw: &mut Draw) {
     draw_sizes(draw);
 }

@@ -201,7 +201,7 @@ pub fn long_dead(draw: &mut Draw) -> Schedule {
 pub fn one_of_each_size(draw: &mut Draw) -> Schedule {
     // Seven nodes are left to `long_dead`.
     let count = draw.case(&[3, 4, 5, 6, 8, 9, 10, 11, 12, 13]);
-    // Larger clusters cost more to simulate, so most get one window. Released replay tokens depend on the exact choice.
+    // Larger clusters cost more to simulate, so most get one window. Replay tokens depend on the exact choice.
     let wait = if count <= 8 || count == 10 { REST_OF_TWO_WINDOWS } else { REST_OF_ONE_WINDOW };
     one_of(draw, count..=count, wait)
 }

@@ -59,7 +59,9 @@ pub fn true_answers(history: &History) -> Verdict {
         let title = if answer == Answer::Lost { LOSS_IS_KNOWN } else { TRUE_ANSWERS };
         let expected = "one response to each request, and `Lost` only when a lease is over";
         let happened = format!("{client} output `{answer:?}`, but {why}");
-        return Err(Violation::of(title, happened, expected, format!("`{answer:?}`")).at(observed.event));
+        return Err(Violation::of(title, happened, expected, format!("`{answer:?}`"))
+            .about([client])
+            .at(observed.event));
     }
     Ok(())
 }
@@ -108,5 +110,5 @@ fn reported_in_time(
         format!("`Lost`, and `Failed` for an open write, within {NOTICE_MS} ms on its clock"),
         format!("no such output by {} ms", due_us / 1_000),
     );
-    Err(end_at_deadline(violation, due_us, client, format!("has not said {what}")))
+    Err(end_at_deadline(violation.about([client]), due_us, client, format!("has not said {what}")))
 }

@@ -68,7 +68,8 @@ fn one_holder_despite(history: &History, promise: &'static str, has_fault: impl 
                 "at most one holder, each judging by its own clock (`lease_ms`: {lease_ms}, `drift_ppm`: {drift_ppm})"
             ),
             overlap_in_words(history, second.from_us, first.until_us.min(second.until_us)),
-        );
+        )
+        .about([first.client, second.client]);
         return Err(
             with_last_lease(violation.because(first.event), history, first.client, second.from_us).at(second.event)
         );
@@ -98,7 +99,8 @@ pub fn tokens_grow(history: &History) -> Verdict {
                 format!("{client} acquired the lock with {token}, after {holder} had held it with {greatest}"),
                 format!("a token greater than {}", greatest.0),
                 token.to_string(),
-            );
+            )
+            .about([client, holder]);
             let is_its_wait =
                 |it: &Period| it.client == client && it.phase == Phase::Waiting && it.began.event < began.event;
             let request = periods(history).filter(is_its_wait).last().map(|wait| wait.began.event);

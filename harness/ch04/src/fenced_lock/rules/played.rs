@@ -77,7 +77,8 @@ fn fenced(history: &History, title: &'static str, must_be_refused: fn(&Write, &W
                 write.holder,
                 write.token
             );
-            return Err(Violation::of(title, happened, "`Refused`", "`Taken`").at(observed.event).because(earlier));
+            let violation = Violation::of(title, happened, "`Refused`", "`Taken`");
+            return Err(violation.about([storage(), write.holder, holder]).at(observed.event).because(earlier));
         }
     }
     Ok(())

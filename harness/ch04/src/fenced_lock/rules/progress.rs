@@ -57,7 +57,7 @@ pub fn lock_kept(history: &History) -> Verdict {
                     history.run.extra.lease_ms
                 ),
             );
-            let violation = with_last_lease(violation, history, client, lost_us);
+            let violation = with_last_lease(violation.about([client]), history, client, lost_us);
             // The fine print says which faults may cost a holder the lock.
             let is_about_faults = claimed_us.is_some() && !history.faults.is_empty();
             let violation = if is_about_faults { violation.by_fine_print("Keeping the lock") } else { violation };
@@ -110,7 +110,8 @@ fn never_free_violation(
     let title = if holder_has_died { FREE_AGAIN } else { FREE_LOCK_IS_GRANTED };
     let derivation = format!("{} ms + 2 leases of {} ms + 1000 ms", free_us / 1_000, history.run.extra.lease_ms);
     let violation = still_waiting_violation(title, history, asked, &why, &derivation, due_us);
-    let mut violation = last.map(|last| last.event).into_iter().fold(violation, Violation::because);
+    let mut violation =
+        last.iter().fold(violation, |violation, last| violation.about([last.client]).because(last.event));
     let has_died = |end: &TimedFact<Locks>| matches!(end.fact, Fact::Crashed) && end.at_us <= due_us;
     let dead = periods(history).filter(|period| period.phase == Phase::Waiting && period.ended.is_some_and(has_died));
     let dead = Vec::from_iter(dead.map(|period| period.client).collect::<BTreeSet<_>>());
@@ -129,9 +130,8 @@ pub fn handed_over(history: &History) -> Verdict {
         if next.next().map_or(history.run.end_ms * 1_000, |next| next.began.at_us) > due_us {
             let why = format!("{} released it at {} ms", released.node, released.at_ms());
             let derivation = format!("{} ms + {HANDOVER_MS} ms for a handover", since_us / 1_000);
-            return Err(
-                still_waiting_violation(HANDED_OVER, history, asked, &why, &derivation, due_us).because(released.event)
-            );
+            let violation = still_waiting_violation(HANDED_OVER, history, asked, &why, &derivation, due_us);
+            return Err(violation.about([released.node]).because(released.event));
         }
     }
     Ok(())
@@ -179,5 +179,5 @@ fn still_waiting_violation(
             format!("{} gets it only at {} ms", next.client, next.began.at_ms())
         }),
     );
-    end_at_deadline(violation.because(asked.event), due_us, asked.node, "still waits for the lock")
+    end_at_deadline(violation.about([asked.node]).because(asked.event), due_us, asked.node, "still waits for the lock")
 }

@@ -153,7 +153,8 @@ impl Input<'_> {
             ),
             format!("`{verdict}` within {STORAGE_MS} ms: {last}"),
             actual,
-        );
+        )
+        .about([node, holder]);
         fence.map(|fence| fence.event).into_iter().chain([asked.event]).fold(violation, Violation::because)
     }
 

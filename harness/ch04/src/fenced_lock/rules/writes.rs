@@ -31,6 +31,7 @@ pub fn late_write_violation(ClientWrite { client, value, event, .. }: &ClientWri
         "the client outputs `Failed`, and never sends the write",
         format!("the storage holds value {value}"),
     )
+    .about([*client, storage()])
     .because(*event)
 }
 
@@ -53,7 +54,7 @@ pub fn truly_written(history: &History) -> Verdict {
                 format!("`Written({value})`"),
             );
             return Err(end_at_deadline(
-                violation.because(event),
+                violation.about([storage(), client]).because(event),
                 answered_us,
                 storage(),
                 format!("has not taken {value}"),
@@ -116,7 +117,7 @@ fn unsuccessful_write_violation(history: &History, write: &ClientWrite, due_ms: 
     let said = if is_late { "no response by" } else { "`Failed` at" };
     let actual = format!("{said} {} ms; the storage {stored}", by_us / 1_000);
     let title = if is_fault_free { HOLDER_WRITES } else { WRITE_IS_ANSWERED };
-    let violation = Violation::of(title, happened, expected, actual).because(event);
+    let violation = Violation::of(title, happened, expected, actual).about([client]).because(event);
     let violation = if is_fault_free { violation } else { violation.by_fine_print("Answers to writes") };
     end_at_deadline(violation, by_us, client, format!("{value} is not {missing}, though it holds the lock"))
 }
@@ -150,5 +151,6 @@ pub fn out_of_order_violation(late: &ClientWrite, newer: &ClientWrite) -> Violat
         format!("once it has accepted a write with {}, it refuses writes from earlier acquisitions", newer.token),
         format!("it accepted a write that was requested under {}", late.token),
     )
+    .about([storage(), late.client])
     .because(late.event)
 }

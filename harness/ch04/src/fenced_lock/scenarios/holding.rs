@@ -53,8 +53,7 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
 fn long_hold_of_run(draw: &mut Draw) -> LongHold {
     use ServiceCrashes::*;
     // This scenario's cycle in `released_runs.txt` has 20 indices. 5 and 25 belong to `longest_holds`, so only a deep
-    // check gets a long lease here, from index 45 on. Which runs have the other settings matters only to released
-    // replay tokens.
+    // check gets a long lease here, from index 45 on. Which runs have the other settings matters only to replay tokens.
     let in_cycle = draw.index % 20;
     let has_long_lease = in_cycle == 5;
     let has_random_lease = in_cycle % 3 == 2;

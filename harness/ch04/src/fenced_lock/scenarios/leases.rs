@@ -117,7 +117,7 @@ pub fn one_answer_slow(draw: &mut Draw) -> Schedule {
     cut_off(draw.random.random_range(30..=LEASE_MS), [at(0).delay(message(from, to, nth), by_ms)])
 }
 
-/// Draws a delay and discards it. Without this draw, a released replay token would lead to a different run.
+/// Draws a delay and discards it. Without this draw, a replay token would lead to a different run.
 pub fn with_spare_draw(scenario: impl Fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
         let _: u64 = draw.random.random_range(LONG_DELAYS_MS);
@@ -190,7 +190,7 @@ pub fn drifts(draw: &mut Draw, obstacles: &[Obstacle]) -> Schedule {
 /// Clocks drift during a very long lease, and nobody crashes. This finds a margin that is fixed, or rounded down to
 /// nothing.
 pub fn drifts_in_the_longest_lease(draw: &mut Draw) -> Schedule {
-    // This number is not used, but released replay tokens depend on its draw.
+    // This number is not used, but replay tokens depend on its draw.
     let _: u64 = draw.random.random_range(LARGE_DRIFTS_PPM);
     longest_lease(draw, Vec::new())
 }

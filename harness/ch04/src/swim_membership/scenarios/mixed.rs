@@ -2,7 +2,7 @@
 //! kinds of runs, and find a mistake that shows only in a run which was written for another promise.
 //!
 //! Each cycle repeats how `released_runs.txt` numbers the runs of another promise, such as 31, 5 and 8 runs for the
-//! removal of crashed nodes. Only released replay tokens depend on these counts.
+//! removal of crashed nodes. Only replay tokens depend on these counts.
 
 use harness::exercise::Draw;
 use sim::Pick;

@@ -193,5 +193,7 @@ fn violation<X: Protocol>(wanted: &Wanted, given: &Kind, answer: &Seen<'_, X>) -
         Id::Unnamed => request.to_string(),
     };
     let happened = format!("at {} ms, {} responded to {named} with {given}", ms_of_us(answer.at_us), answer.node);
-    Violation::of(RIGHT_KIND, happened, format!("{expected} for {request}"), given.to_string()).at(answer.event)
+    Violation::of(RIGHT_KIND, happened, format!("{expected} for {request}"), given.to_string())
+        .about([answer.node])
+        .at(answer.event)
 }

@@ -252,7 +252,8 @@ pub fn unexplained_within<X: LinearizableWorkload>(
         linearizability::shortened(&culprit.label)
     );
     let expected = "each operation appears to take effect at one instant between its request and its response";
-    let mut violation = Violation::of(X::PROMISE.unwrap_or(LINEARIZABLE), happened, expected, describe_order(&why));
+    let mut violation = Violation::of(X::PROMISE.unwrap_or(LINEARIZABLE), happened, expected, describe_order(&why))
+        .about([facts[index].node]);
     // The last answer before the offending request. The diagram would leave it out if no chain of events led from there
     // to here.
     let before = |one: &&Interval| one.returned.is_some_and(|returned| returned.place < culprit.invoked.place);

@@ -97,7 +97,7 @@ fn check_deadlines(title: &'static str, history: &History, evidence: &mut Eviden
             format!("{late}; {}", describe_load(history, index, |request, answer| request.id == answer.id)),
         );
         let remark = format!("no answer to {:?}", request.id);
-        return Err(violation.because(asked.event).with_remark_at_ms(due_ms, Lane::from(node), remark));
+        return Err(violation.about([node]).because(asked.event).with_remark_at_ms(due_ms, Lane::from(node), remark));
     }
     Ok(())
 }
@@ -207,7 +207,8 @@ impl<X: Protocol<Input = Request, Output = Answer>> Monitor<X> for AnsweredOnce 
                     format!("{node} responded to {id:?} with `{outcome:?}`, but had no matching request open"),
                     "one response to each request, of the right kind, from the node that was asked",
                     "a response that no client was waiting for",
-                ));
+                )
+                .about([node]));
             }
             _ => {}
         }
@@ -264,7 +265,8 @@ impl Monitor<Registering> for Answered {
             format!("{node} was asked to {what}, and did not respond, although it could reach a majority for {ms} ms"),
             format!("a response within {ms} ms once a majority is available"),
             "no response",
-        ))
+        )
+        .about([*node]))
     }
 
     fn blamed(&self) -> Option<NodeId> {

@@ -43,7 +43,8 @@ impl Monitor<Changing> for MembersMatchLog {
             format!("{node} reports the members {}, but according to its log they are {named}", view.members),
             format!("{named}: {whose}"),
             format!("{}; its log is {log}", view.members),
-        ))
+        )
+        .about([node]))
     }
 }
 
@@ -87,7 +88,7 @@ impl OneChangeAtATime {
             |index| is_alone || log.entry(index).is_none_or(|entry: Entry| self.commits.is_committed(index, entry));
         let happened = format!("{node} appended the configuration {voters} at index {index}");
         let violation = |title, happened: String, expected: &str| {
-            Err(Violation::of(title, happened, expected, format!("its log is {log}")))
+            Err(Violation::of(title, happened, expected, format!("its log is {log}")).about([node]))
         };
         if !is_committed(last_index) {
             return violation(
@@ -114,7 +115,8 @@ impl OneChangeAtATime {
                 REQUESTED,
                 format!("{happened}, after {last}, although no client had asked to {what} {other}"),
                 "only clients decide which nodes are added or removed",
-            );
+            )
+            .map_err(|violation| violation.about([other]));
         }
         // The contract asks for this only if the change is made in one step (its item "Joint consensus").
         if !last.is_joint() && !voters.is_joint() && (term_start == index || !is_committed(term_start)) {

@@ -151,11 +151,11 @@ fn meets_deadline(
     let describe_members = |node| members(node).map_or_else(String::new, |all| format!("had the configuration {all}"));
     // Reports the most basic thing that is missing. `late` is the lane of the diagram that gets the remark.
     let (late, state) = match (any_leader, lagging, unapplied) {
-        (None, ..) => (Lane::WORLD, "no member was the leader".to_owned()),
-        (Some(stays), ..) if leader.is_none() => (lane(stays), format!("{stays} was still the leader")),
-        (Some(leader), ..) if !is_done => (lane(leader), format!("the leader, {leader}, {}", describe_members(leader))),
-        (_, Some(node), _) => (lane(*node), format!("{node} {}", describe_members(*node))),
-        (_, _, Some((node, command))) => (lane(node), format!("{node} had not applied the earlier {command}")),
+        (None, ..) => (None, "no member was the leader".to_owned()),
+        (Some(stays), ..) if leader.is_none() => (Some(stays), format!("{stays} was still the leader")),
+        (Some(leader), ..) if !is_done => (Some(leader), format!("the leader, {leader}, {}", describe_members(leader))),
+        (_, Some(node), _) => (Some(*node), format!("{node} {}", describe_members(*node))),
+        (_, _, Some((node, command))) => (Some(node), format!("{node} had not applied the earlier {command}")),
         (_, None, None) => return Ok(()),
     };
     let violation = Violation::of(
@@ -169,7 +169,8 @@ fn meets_deadline(
             by_ms - at_ms
         ),
         describe_nodes_at(history, by_ms),
-    );
-    let violation = violation.by_fine_print("In time").with_remark_at_ms(by_ms, late, "the change is overdue");
-    Err(violation.because(first.event))
+    )
+    .about(late.into_iter().chain([first.node, node]));
+    let violation = violation.with_remark_at_ms(by_ms, late.map_or(Lane::WORLD, lane), "the change is overdue");
+    Err(violation.by_fine_print("In time").because(first.event))
 }

@@ -149,7 +149,7 @@ fn all_members_apply_commands(history: &History<Changing>) -> Verdict {
             describe_nodes(history),
         );
         let violation = history.missing(violation, *lacks, format!("has not applied {command}"));
-        return Err(violation.because(request.event));
+        return Err(violation.about([*lacks, request.node]).because(request.event));
     }
     Ok(())
 }
@@ -195,7 +195,8 @@ fn survives_unreachable_addition(history: &History<Changing>, evidence: &mut Evi
                  majority"
             ),
             describe_nodes(history),
-        );
+        )
+        .about([added.node, new]);
         return Err(violation.with_remark_at_ms(history.run.end_ms, Lane::WORLD, "nobody leads").because(added.event));
     }
     applied_soon(history, evidence).map_err(|violation| after_a_change(violation, added))

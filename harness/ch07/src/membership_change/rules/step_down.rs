@@ -49,6 +49,7 @@ pub(super) fn removed_leader_steps_down(history: &History<Changing>) -> Verdict 
             format!("it steps down within {GO_MS} ms of that commit, no matter which leader removed it"),
             describe_nodes(history),
         )
+        .about([node])
         .because(since.event)
     };
     for observed in &history.facts {
@@ -114,7 +115,7 @@ pub(super) fn isolated_leader_steps_down(history: &History<Changing>) -> Verdict
                 ),
                 describe_nodes_at(history, by_ms),
             );
-            return Err(violation.with_remark_at_ms(by_ms, lane(*node), "still leads"));
+            return Err(violation.about([*node]).with_remark_at_ms(by_ms, lane(*node), "still leads"));
         }
     }
     Ok(())

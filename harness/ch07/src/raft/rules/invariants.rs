@@ -120,7 +120,7 @@ impl Step<'_> {
     }
 
     /// The violation of an invariant, under the name that this exercise has for its promise. A log that comes back
-    /// damaged is a matter of the disk, whichever invariant notices it.
+    /// damaged is a matter of the disk, whichever invariant notices it. Every such violation blames this node.
     fn with_title<X: Elected>(&self, invariant: Invariant, mut violation: Violation) -> Violation {
         let NodeRecord { view: before, crashed, is_disk_unknown, .. } = self.before;
         // A node also counts as crashed before its first boot, when its view is `UNBORN` and there is no log to damage.
@@ -133,7 +133,7 @@ impl Step<'_> {
         }
         let of_raft = if is_damaged { Some(names::MEMORY) } else { violation.promise };
         let promise = of_raft.map(|of_raft| X::own_title(of_raft, before, self.view));
-        Violation { promise, ..violation }
+        Violation { promise, ..violation }.about([self.node])
     }
 
     /// The entry whose command was applied at `index`. It may already be in a snapshot, where only the last entry's

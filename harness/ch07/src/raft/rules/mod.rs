@@ -64,7 +64,7 @@ fn each_command_has_one_answer(history: &History<Consensus>) -> Verdict {
             "the leader appends it, and any other node refuses it once",
             describe_nodes_at(history, at_ms),
         );
-        return Err(violation.at(result_event(history, index, command)).because(asked.event));
+        return Err(violation.about([node]).at(result_event(history, index, command)).because(asked.event));
     }
     Ok(())
 }

@@ -159,18 +159,21 @@ pub fn result_event<X: Elected>(history: &History<X>, request: usize, command: C
 }
 
 /// Adds a request of this millisecond, if there is one, to a violation that mentions the time. A request to one of the
-/// `named` nodes is preferred.
-pub fn with_request_at<X: Elected>(
-    violation: Violation,
-    history: &History<X>,
-    at_ms: u64,
-    named: &[NodeId],
-) -> Violation {
+/// violation's nodes is preferred.
+pub fn with_request_at<X: Elected>(violation: Violation, history: &History<X>, at_ms: u64) -> Violation {
     let then = history.since(at_ms).iter().take_while(|observed| observed.at_ms() == at_ms);
     let earlier = then.filter(|observed| violation.focus.is_none_or(|focus| observed.event < focus));
     let requests = earlier.filter(|observed| matches!(observed.fact, Fact::Asked(_)));
-    let request = requests.min_by_key(|request| !named.contains(&request.node));
+    let request = requests.min_by_key(|request| !violation.nodes.contains(&request.node));
     request.map(|request| request.event).into_iter().fold(violation, Violation::because)
+}
+
+/// Adds what the blamed node did in this millisecond, if anything is recorded, to a violation that mentions the time.
+pub fn with_fact_at<X: Elected>(violation: Violation, history: &History<X>, at_ms: u64) -> Violation {
+    let mut then = history.since(at_ms).iter().take_while(|observed| observed.at_ms() == at_ms);
+    let event = then.find(|observed| violation.nodes.first() == Some(&observed.node)).map(|observed| observed.event);
+    let earlier = event.filter(|event| violation.focus.is_none_or(|focus| *event < focus));
+    earlier.into_iter().fold(violation, Violation::because)
 }
 
 /// When each node first applied each command, or restored a snapshot that includes it.

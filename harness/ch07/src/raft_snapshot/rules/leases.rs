@@ -17,7 +17,7 @@ use super::super::world::OnTop;
 use super::super::{LEASE, TRUTH};
 use crate::raft::invariants::Invariant;
 use crate::raft::judges::keeps;
-use crate::raft::reigns::{Reign, reigns};
+use crate::raft::reigns::{Reign, reigns, with_fact_at};
 use crate::raft::{Index, Role, Term};
 
 pub const CONFIRMED: &str = "a leader is confirmed";
@@ -115,15 +115,16 @@ fn waits_before_voting(history: &History<OnTop>) -> Verdict {
             && is_new
             && now_ms + CLOCK_TOLERANCE_MS < since_ms + LEASE_MS
         {
-            let whom = if whom == node { "itself".to_owned() } else { whom.to_string() };
+            let name = if whom == node { "itself".to_owned() } else { whom.to_string() };
             let violation = Violation::of(
                 WAITS,
-                format!("{node} {why} at {since_ms} ms, and voted for {whom} in term {term} too soon, at {now_ms} ms"),
+                format!("{node} {why} at {since_ms} ms, and voted for {name} in term {term} too soon, at {now_ms} ms"),
                 format!("no vote for {LEASE_MS} ms, until {} ms", since_ms + LEASE_MS),
                 format!("a vote after {} ms", now_ms.saturating_sub(since_ms)),
             );
             let violation = if why == WAS_CONFIRMED { violation.by_fine_print("Waiting to vote") } else { violation };
-            return Err(violation.at(observed.event).because(cause));
+            let violation = violation.about([node, whom]).at(observed.event).because(cause);
+            return Err(if why == WAS_CONFIRMED { with_fact_at(violation, history, since_ms) } else { violation });
         }
         let has_grown = mem::replace(&mut voter.last_index, last_index) < last_index;
         // The contract gives `confirmed_ms` a meaning only at a leader. It is on the node's own clock, so its age is
@@ -174,6 +175,7 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
                 format!("a `confirmed_ms` that is never older than {FRESH_MS} ms"),
                 format!("no newer one for {} ms", now_ms - fresh_ms),
             )
+            .about([node])
             .at(observed.event));
         }
         let has_changed = std::mem::replace(reported_ms, view.standing.confirmed_ms) != view.standing.confirmed_ms;
@@ -188,14 +190,13 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
         let claim = format!("{node} told its service that it was confirmed as the leader at {at_ms} ms");
         if age_ms < 0 {
             let expected = "a `confirmed_ms` that is not in the future, on the monotonic clock of this boot";
-            return Err(
-                Violation::of(TRUTH, claim, expected, format!("the time was only {now_ms} ms")).at(observed.event)
-            );
+            let violation = Violation::of(TRUTH, claim, expected, format!("the time was only {now_ms} ms"));
+            return Err(violation.about([node]).at(observed.event));
         }
         let is_early =
             |other: &&Reign| other.term > term && other.node != node && other.from_ms + CLOCK_TOLERANCE_MS < until_ms;
         if let Some(Reign { node: other, term: later, from_ms, event, .. }) = leaderships.iter().find(is_early) {
-            return Err(Violation::of(
+            let violation = Violation::of(
                 LEASE,
                 format!("{claim}, but {other} was elected at {from_ms} ms"),
                 format!(
@@ -206,7 +207,8 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
             )
             // The claim may come before or after the election.
             .at(observed.event.max(*event))
-            .because(observed.event.min(*event)));
+            .because(observed.event.min(*event));
+            return Err(with_fact_at(violation.about([node, *other]), history, at_ms));
         }
     }
     Ok(())

@@ -26,7 +26,7 @@ use crate::raft::judges::{
     applied_in_time, catches_up_in_time, check_basics, keeps, recovers, takes_or_names_the_leader,
 };
 use crate::raft::names;
-use crate::raft::reigns::{Change, changes, describe_nodes, describe_nodes_at, highest, lane, reigns};
+use crate::raft::reigns::{Change, changes, describe_nodes, describe_nodes_at, highest, lane, reigns, with_fact_at};
 
 pub const CUT: &str = "a node compacts its log";
 pub const SENT_SNAPSHOT: &str = "a node restores a snapshot that it was sent";
@@ -123,7 +123,8 @@ pub fn is_cut(history: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                     history.run.extra.size_bytes
                 ),
                 describe_nodes(history),
-            );
+            )
+            .about([node]);
             // How bytes are counted matters only if the disk is close to its limit.
             let is_close = *bytes <= 2 * MAX_BYTES;
             let violation = if is_close { violation.by_fine_print("The size of a disk") } else { violation };
@@ -170,6 +171,7 @@ fn catches_up(history: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 format!("at least index {wanted}, which some node's service had reached at {known_ms} ms"),
                 describe_nodes_at(history, by_ms),
             );
+            let violation = with_fact_at(violation.about([node]), history, back_ms);
             return Err(cite_narrow_links(history, violation).with_remark_at_ms(by_ms, lane(node), "is still behind"));
         }
     }
@@ -195,7 +197,7 @@ fn leader_outlasts_the_return(history: &History<OnTop>, node: NodeId, back_ms: u
         );
         let back = history.since(back_ms).iter().find(|it| it.node == node && it.event < observed.event);
         let violation = back.into_iter().fold(violation, |violation, back| violation.because(back.event));
-        return Err(cite_narrow_links(history, violation).at(observed.event));
+        return Err(cite_narrow_links(history, violation).about([observed.node, node]).at(observed.event));
     }
     Ok(())
 }

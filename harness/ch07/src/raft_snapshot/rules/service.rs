@@ -64,7 +64,8 @@ impl Monitor<OnTop> for InOrder {
             format!("{node} gave its service {what} {index}, {problem}"),
             format!("entry {}, or a correct snapshot that goes beyond index {last}", *last + 1),
             format!("index {index} after index {last}"),
-        ))
+        )
+        .about([node]))
     }
 }
 
@@ -125,7 +126,8 @@ fn reports_its_role(node: NodeId, View { raft, standing, .. }: &View) -> Verdict
             format!("{node} is a {} in term {}, but told its service that {named} is the leader", raft.role, raft.term),
             "a node reports itself as the leader if and only if it is the leader".to_owned(),
             format!("the last leader that it reported is {named}"),
-        ));
+        )
+        .about([node].into_iter().chain(standing.leader)));
     }
     Ok(())
 }
@@ -141,7 +143,8 @@ fn proposals_are_in_place(node: NodeId, proposed: &[(Index, Command)], View { ra
             format!("{node} told its service that {command} is at index {index}, but it is not"),
             "the index at which the command was appended".to_owned(),
             format!("its log is {}", raft.log),
-        ));
+        )
+        .about([node]));
     }
     Ok(())
 }
@@ -165,7 +168,8 @@ fn reports_start_of_term(node: NodeId, index: Index, View { raft, standing, .. }
             ),
             format!("`since: {index}`, and a no-op entry at that index, where its log has {first}"),
             format!("`since: {}`; its log is {}", standing.since, raft.log),
-        ));
+        )
+        .about([node]));
     }
     Ok(())
 }
@@ -181,7 +185,8 @@ fn commit_index_covers_deliveries(node: NodeId, View { standing, told: delivered
             ),
             format!("a commit index of at least {delivered}"),
             format!("`committed: {}`", standing.committed),
-        ));
+        )
+        .about([node]));
     }
     Ok(())
 }
@@ -212,7 +217,8 @@ impl AllRules {
                      term"
                 ),
                 format!("`committed: {claimed}`; its log is {}", view.raft.log),
-            )),
+            )
+            .about([node])),
             _ => Ok(()),
         }
     }
@@ -263,6 +269,7 @@ pub fn is_true(history: &History<OnTop>) -> Verdict {
                     format!("{command} is in no log: the client was told that it was refused"),
                     describe_nodes(history),
                 )
+                .about([observed.node, *node])
                 .at(observed.event)
                 .because(*refusal));
             }

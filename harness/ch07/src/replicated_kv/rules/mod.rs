@@ -185,7 +185,7 @@ pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Ver
                 expected,
                 output.map_or("no response in that handler".to_owned(), |answer| format!("{node} {answer}")),
             );
-            return Err(violation.at(end.unwrap_or(arrival).event).because(arrival.event));
+            return Err(violation.about([node]).at(end.unwrap_or(arrival).event).because(arrival.event));
         }
     }
     Ok(())
@@ -222,6 +222,7 @@ pub fn answers_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
             let words = format!("has not answered {:?}", request.id);
             let due_us = arrival.at_us + max_ms * 1_000;
             return Err(Violation::of(SOON, happened, expected, took)
+                .about([arrival.node])
                 .with_remark_at_us(due_us, lane, words)
                 .because(arrival.event));
         }

@@ -53,7 +53,8 @@ impl Monitor<Serving> for Alike {
                 "after a common prefix of {}, {node} has {own} where {other} had {theirs}",
                 plural(common_bytes as u64, "byte")
             ),
-        ))
+        )
+        .about([node, *other]))
     }
 }
 
@@ -98,7 +99,8 @@ impl Monitor<Serving> for Once {
             format!("{node}'s value for key {key} contains \"{value}\"{flaw}"),
             "each request takes effect once, however often it is retried",
             format!("\"{}\"", Short(string)),
-        ))
+        )
+        .about([node]))
     }
 
     /// Shows the first and the last attempt to write the value that is there too often.
@@ -200,7 +202,8 @@ impl Monitor<Serving> for SnapshotsKept {
                 format!("{node} was handed entry {handed}, but its snapshots go only up to index {kept}"),
                 format!("at most {MAX_ENTRIES} entries after the last snapshot, so that older entries can be dropped"),
                 format!("{behind} entries, at a replica that {does}"),
-            ));
+            )
+            .about([node]));
         }
         let key_bytes: usize = self.keys.iter().map(String::len).sum();
         // The formula of the contract's item "The size of a snapshot". The 1 is the allowance for the snapshot itself.
@@ -218,6 +221,7 @@ impl Monitor<Serving> for SnapshotsKept {
                 ),
                 format!("{} bytes", thousands(*bytes as u64)),
             )
+            .about([node])
             .by_fine_print("The size of a snapshot"));
         }
         Ok(())

@@ -105,7 +105,7 @@ pub fn keeps_snapshots<W: LayeredWorkload>(history: &History<W>) -> Verdict {
         format!("a snapshot at least every {} entries, as the store's own contract requires", W::MAX_ENTRIES),
         format!("no snapshot for {} entries", view.told - view.snapshot),
     );
-    Err(blame_store::<W>(TITLE, violation.at(observed.event)))
+    Err(blame_store::<W>(TITLE, violation.about([observed.node]).at(observed.event)))
 }
 
 /// Names the files of both layers in the violation of an endless run, if a view `has_log`. Otherwise the store has run
@@ -210,7 +210,9 @@ fn has_no_fault<W: Workload>(views: &[ObservedView<'_, W>]) -> Verdict {
             format!("entry {index} has a command"),
         ),
     };
-    Err(Violation::of(title, format!("{} {what}", observed.node), expected, actual).at(observed.event))
+    Err(Violation::of(title, format!("{} {what}", observed.node), expected, actual)
+        .about([observed.node])
+        .at(observed.event))
 }
 
 /// All replicas are told the same entry at each index.
@@ -237,7 +239,7 @@ fn agrees<W: Workload>(views: &[ObservedView<'_, W>]) -> Verdict {
                 "the same entry at all replicas, before and after crashes: a committed entry never changes",
                 actual,
             );
-            return Err(violation.at(observed.event).because(first.event));
+            return Err(violation.about([node, other]).at(observed.event).because(first.event));
         }
     }
     Ok(())
@@ -277,6 +279,9 @@ fn keeps_leases<W: Workload>(views: &[ObservedView<'_, W>]) -> Verdict {
             format!("no newer leader for {LEASE_MS} ms after `confirmed_ms`, because a store may rely on this lease"),
             format!("{} committed an entry as a newer leader at {} ms", next.node, thousands(next.at_ms())),
         );
+        let then = views.iter().find(|(it, _)| it.node == claim.node && it.at_ms() == at_ms && it.event < claim.event);
+        let violation =
+            then.map(|(it, _)| it.event).into_iter().fold(violation.about([claim.node]), Violation::because);
         return Err(violation.at(claim.event.max(next.event)).because(claim.event.min(next.event)));
     }
     Ok(())
@@ -304,7 +309,7 @@ fn recovers<W: Workload>(history: &History<W>, members: &[NodeId], views: &[Obse
             format!("a leader once there has been no fault for {} ms", thousands(RECOVERY_MS)),
             "no leader",
         );
-        return Err(history.missing(violation, members[0], "knows no leader"));
+        return Err(history.missing(violation.about(members.iter().copied()), members[0], "knows no leader"));
     };
     // The leader's last known entry: one that it has delivered, a proposal, or the blank entry of its term.
     let wanted = leader.told.max(leader.proposed).max(leader.leads_since.unwrap_or(0));
@@ -321,7 +326,8 @@ fn recovers<W: Workload>(history: &History<W>, members: &[NodeId], views: &[Obse
                 thousands(due_ms)
             ),
             format!("only up to index {} by the end of the run", view.told),
-        );
+        )
+        .about([*node]);
         return Err(history.missing(violation, *node, format!("has got no further than index {}", view.told)));
     }
     match last_at(elected.node, u64::MAX) {
@@ -332,7 +338,7 @@ fn recovers<W: Workload>(history: &History<W>, members: &[NodeId], views: &[Obse
                 "a recent `confirmed_ms` while there are no faults, as stage 5 of `raft_snapshot` requires",
                 format!("it has not changed for {} ms", thousands(LAG_MS)),
             );
-            Err(history.missing(violation, elected.node, "is not confirmed"))
+            Err(history.missing(violation.about([elected.node]), elected.node, "is not confirmed"))
         }
         _ => Ok(()),
     }

@@ -23,7 +23,8 @@ impl Invariants {
             format!("{node} reports a vote for {candidate} in term {term}, but {candidate} is in an earlier term"),
             format!("no vote, or one that it has cast in term {term}: a vote from an earlier term does not carry over"),
             format!("{candidate} was last seen in term {}", self.nodes[candidate.index()].view.term),
-        ))
+        )
+        .about([*node, candidate]))
     }
 
     /// A newly elected leader has the votes of a majority, including its own.
@@ -70,7 +71,8 @@ impl Invariants {
                 format!("{node} became the leader of term {term}, but {other} had already been elected in that term"),
                 format!("at most one leader in term {term}"),
                 format!("two leaders; the votes seen in that term: {}", self.votes_in(*term)),
-            )),
+            )
+            .about([*node, *other])),
             _ => Ok(()),
         }
     }

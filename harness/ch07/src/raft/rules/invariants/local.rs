@@ -29,7 +29,8 @@ pub(super) fn keeps_term_and_vote(Step { node, before, view, .. }: &Step<'_>) ->
         format!("{node} cast {first} in term {}, but {when} it reports {then}", view.term),
         format!("the same vote for the rest of term {}: a second vote could elect a second leader", view.term),
         format!("{first} as a {}, then {then} as a {}", old.role, view.role),
-    ))
+    )
+    .about([*node].into_iter().chain(old.vote).chain(view.vote)))
 }
 
 /// A node that crashed between two handlers boots with the log that it had.

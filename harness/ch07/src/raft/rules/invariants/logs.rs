@@ -70,7 +70,8 @@ impl Invariants {
             ),
             format!("only entries that conflict with the leader's log are removed; {node} had {old}"),
             format!("{node} now has {log}; {leader} has {leader_log}"),
-        ))
+        )
+        .about([*node, *leader]))
     }
 
     /// Log matching (§5.3).
@@ -127,6 +128,7 @@ impl Invariants {
             happened,
             "if two logs have an entry with the same index and term, they are identical up to that index",
             format!("{node} has {log}; {other} {} {theirs}", if other == *node { "had" } else { "has" }),
-        ))
+        )
+        .about([*node, other]))
     }
 }

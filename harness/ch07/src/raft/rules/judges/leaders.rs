@@ -56,9 +56,9 @@ pub fn another_leads<X: Elected>(history: &History<X>, evidence: &mut Evidence) 
             happened,
             format!("a new leader by {by_ms} ms, when a majority had been able to communicate for {ELECTION_MS} ms"),
             describe_nodes(history),
-        );
-        let named = Vec::from_iter(elected.map(|next| next.node).into_iter().chain([*node]));
-        let violation = with_request_at(violation.because(leadership.event), history, lost_ms, &named);
+        )
+        .about(elected.map(|next| next.node).into_iter().chain([*node]));
+        let violation = with_request_at(violation.because(leadership.event), history, lost_ms);
         // If the election was only late, no leader is missing at the end.
         return Err(match elected {
             Some(next) => violation.at(next.event),
@@ -165,9 +165,10 @@ pub fn stays<X: Elected>(history: &History<X>, first: &Reign, from_ms: u64) -> V
             format!("no new term from {since_ms} ms on"),
             describe_last_contact(history, &leaderships, observed, now.role),
         )
+        .about([observed.node, first.node])
         .at(observed.event)
         .because(first.event);
-        return Err(with_request_at(violation, history, observed.at_ms(), &[observed.node, first.node]));
+        return Err(with_request_at(violation, history, observed.at_ms()));
     }
     // A leader can also fail to stay without any new term, by stepping down.
     let Some(&Reign { node, term, until_ms: Some(until_ms), event, .. }) = highest(&leaderships) else { return Ok(()) };
@@ -176,7 +177,8 @@ pub fn stays<X: Elected>(history: &History<X>, first: &Reign, from_ms: u64) -> V
         format!("{node} stopped leading in term {term} at {until_ms} ms, and no node was elected in a later term"),
         "a stable leader",
         describe_nodes(history),
-    );
+    )
+    .about([node]);
     let end =
         history.since(until_ms).iter().take_while(|observed| observed.at_ms() == until_ms).filter(|it| it.node == node);
     Err(Violation { focus: end.last().map(|observed| observed.event), ..violation }.because(event))
@@ -229,7 +231,7 @@ pub fn steps_down<X: Elected>(history: &History<X>, evidence: &mut Evidence) -> 
         }
         evidence.count(DEPOSED);
         if leadership.until_ms.is_none_or(|until_ms| until_ms > by_ms) {
-            return Err(Violation::of(
+            let violation = Violation::of(
                 names::STEPS_DOWN,
                 format!(
                     "{node} could reach the others again at {} ms, but {STEP_DOWN_MS} ms later it still acted as the \
@@ -238,9 +240,9 @@ pub fn steps_down<X: Elected>(history: &History<X>, evidence: &mut Evidence) -> 
                 ),
                 format!("it steps down by {by_ms} ms: a leader must do so when it sees a later term"),
                 describe_nodes_at(history, by_ms),
-            )
-            .with_remark_at_ms(by_ms, lane(node), "still leads")
-            .because(later.event));
+            );
+            let violation = with_request_at(violation.about([node]), history, span.until_ms);
+            return Err(violation.with_remark_at_ms(by_ms, lane(node), "still leads").because(later.event));
         }
     }
     Ok(())

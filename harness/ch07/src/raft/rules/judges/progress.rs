@@ -59,7 +59,7 @@ pub fn applied_in_time<X: Elected>(
             format!("{in_time} of {} did so in time; {}", applied.len(), describe_nodes_at(history, by_ms)),
         );
         let violation = violation.with_remark_at_ms(by_ms, lane(late), format!("has not applied {command}"));
-        return Err(violation.because(request.event));
+        return Err(violation.about([late, node]).because(request.event));
     }
     Ok(())
 }
@@ -96,8 +96,7 @@ pub fn recovers<X: Elected>(
         format!("by {by_ms} ms, every {} applies a command that was submitted at {heal_ms} ms or later", X::KEEPER),
         describe_nodes_at(history, shown_ms),
     );
-    let named = Vec::from_iter(last.map(|(node, _)| node));
-    let violation = with_request_at(violation, history, heal_ms, &named);
+    let violation = with_request_at(violation.about(last.map(|(node, _)| node)), history, heal_ms);
     Err(violation.with_remark_at_ms(shown_ms, lane, "has applied nothing new"))
 }
 
@@ -146,6 +145,6 @@ pub fn catches_up_in_time<X: Elected>(history: &History<X>, evidence: &mut Evide
         format!("it applies all of them by {by_ms} ms; {hint}"),
         describe_nodes_at(history, by_ms),
     );
-    let violation = with_request_at(violation, history, reached_ms, &[*node, leader.node]);
+    let violation = with_request_at(violation.about([*node, leader.node]), history, reached_ms);
     Err(violation.with_remark_at_ms(by_ms, lane(*node), "still lacks commands").because(leader.event))
 }

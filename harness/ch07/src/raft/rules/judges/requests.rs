@@ -56,6 +56,7 @@ pub fn takes_or_names_the_leader<X: Elected>(history: &History<X>, evidence: &mu
             };
             let view = history.view(node, index).map(X::raft);
             let role = view.map_or_else(String::new, |view| format!(", from a {} in term {}", view.role, view.term));
+            let named = if let [Answer::Refused(named)] = answers[..] { named } else { None };
             let elected =
                 leaderships.iter().rfind(|it| Some(it.node) == leader && it.node != node && it.event < request.event);
             let violation = Violation::of(
@@ -64,6 +65,7 @@ pub fn takes_or_names_the_leader<X: Elected>(history: &History<X>, evidence: &mu
                 expected,
                 result + &role,
             )
+            .about([node].into_iter().chain(leader).chain(named))
             .at(result_event(history, index, command))
             .because(request.event);
             return Err(elected.into_iter().fold(violation, |violation, elected| violation.because(elected.event)));
@@ -77,6 +79,7 @@ pub fn takes_or_names_the_leader<X: Elected>(history: &History<X>, evidence: &mu
                 NEVER_APPENDED,
                 describe_nodes(history),
             )
+            .about([node])
             .at(*later)
             .because(result_event(history, index, command)));
         }
@@ -118,6 +121,7 @@ pub fn refusals_stand<X: Elected>(history: &History<X>, _: &mut Evidence) -> Ver
             let happened = format!("{} refused {command}, but appended it as the leader", observed.node);
             let actual = format!("its log is {}", view.log);
             return Err(Violation::of(names::REFUSAL_STANDS, happened, NEVER_APPENDED, actual)
+                .about([observed.node])
                 .at(observed.event)
                 .because(refusal));
         }

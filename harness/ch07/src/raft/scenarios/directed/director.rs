@@ -304,6 +304,7 @@ impl Director<'_> {
             format!("they elect a leader by {} ms, and all apply its commands", stable_from_ms + ELECTION_MS),
             group.iter().map(describe).collect::<Vec<_>>().join("; "),
         )
+        .about([node].into_iter().chain(group.iter().copied()))
         .with_remark_at_us(self.world.now_us(), Lane::from(node), "has applied nothing new");
         let others = group.iter().filter(|other| **other != node);
         let last_facts = others.filter_map(|other| self.facts.iter().rfind(|recorded| recorded.node == *other));

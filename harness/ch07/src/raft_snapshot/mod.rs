@@ -35,7 +35,7 @@ use crate::raft::schedules::{elections, replication, restarts};
 use rules::{AllRules, CONFIRMED, CUT, InOrder, SENT_SNAPSHOT};
 use scenarios::leases::{self, OnReturn, returning_candidates};
 use scenarios::small::{self, Searches, monitor_of};
-use scenarios::{disks, early, lost_leader, mixed_in_old_tokens, tails, transfers, with_snapshots};
+use scenarios::{disks, early, lost_leader, or_mixed_faults, tails, transfers, with_snapshots};
 use world::{OnTop, SimulatedService, View, playground};
 
 pub use crate::raft::{Role, Term};
@@ -223,8 +223,8 @@ fn transfer(_: &Searches) -> Table<OnTop> {
             .scripted("nobody_behind", runs(1), transfers::nobody_behind),
 
         promise(names::RECOVERS, rules::recovers_safely, &[RECOVERED, RESTARTED, SECOND_LEADER])
-            .random("second_reigns", runs(4), |draw| mixed_in_old_tokens(draw, scenarios::second_terms))
-            .scripted("alone_for_a_minute", runs(2), |draw| mixed_in_old_tokens(draw, scenarios::alone_for_a_minute))
+            .random("second_reigns", runs(4), |draw| or_mixed_faults(draw, scenarios::second_terms))
+            .scripted("alone_for_a_minute", runs(2), |draw| or_mixed_faults(draw, scenarios::alone_for_a_minute))
             .random("any_faults", runs(6), scenarios::mixed_faults)
             .random("unheard_follower", runs(4), transfers::unheard_follower)
             .scripted("lost_snapshot", runs(2), transfers::lost_snapshot)

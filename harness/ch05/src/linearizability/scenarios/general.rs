@@ -64,7 +64,7 @@ fn random_history(random: &mut Random, size: usize, width: usize, style: Style) 
 
 /// The operations of [`Style::Tight`].
 fn tight(random: &mut Random, size: usize, width: usize) -> Vec<Operation> {
-    // Released histories depend on this draw, although its result is not used.
+    // Tokens depend on this draw, although its result is not used.
     ActionMix::draw(random);
     let mix = ActionMix { values: 1000, read_probability: 0.5, swap_probability: 0.1 };
     let actions = mix.actions(random, size);

@@ -29,7 +29,7 @@ fn unshrunk(histories: BoxedStrategy<History>) -> BoxedStrategy<Case> {
 }
 
 /// The style of a run. Two in five have a changed answer, because a checker has to explore everything to reject one.
-/// The order within the cycle matters only for the released runs.
+/// Tokens depend on the order within the cycle.
 pub fn style(index: u64) -> Style {
     const CYCLE: [Style; 5] = [Style::Any, Style::Tight, Style::Any, Style::Changed, Style::Changed];
     case(index, &CYCLE)

@@ -42,7 +42,7 @@ fn operations(
 ) -> Vec<Operation> {
     let mut spans = Vec::new();
     for (cell, effect) in effects.iter().enumerate() {
-        // Released histories depend on this draw for short operations too.
+        // This is drawn for short operations too, because tokens depend on the order of the draws.
         let span = long_span(random, cell);
         spans.push(if effect.is_long { span } else { Span::within(cell) });
     }

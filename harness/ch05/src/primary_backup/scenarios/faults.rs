@@ -131,8 +131,7 @@ impl Round {
     /// Draws the way in which this kind of fault happens in this round.
     fn mechanism(self, builder: &mut FailoverRun<'_>, kind: FaultKind) -> Mechanism {
         use Mechanism::*;
-        // The sum of a list decides which number is drawn. So released runs depend even on the weight of a single
-        // choice.
+        // The sum of a list decides which number is drawn. So tokens depend even on the weight of a single choice.
         let weights: &[(usize, Mechanism)] = match kind {
             FaultKind::Lost if self.pace == Pace::Busy => &[(2, RandomLoss)],
             FaultKind::Lost if self.pace == Pace::Long => &[(2, OneWayPartition), (2, Partition)],
@@ -145,7 +144,7 @@ impl Round {
             FaultKind::Crash if builder.spare_views > 0 => &[(6, Crash)],
             FaultKind::Replaced | FaultKind::Crash | FaultKind::Slow => &[(6, Nothing)],
         };
-        // Released runs depend on a draw of 64 bits here, and `Pick::weighted` draws 32.
+        // Tokens depend on a draw of 64 bits here, and `Pick::weighted` draws 32.
         let choices: Vec<_> = weights.iter().flat_map(|&(weight, it)| std::iter::repeat_n(it, weight)).collect();
         choices[builder.within(0..=choices.len() as u64 - 1) as usize]
     }

@@ -44,7 +44,7 @@ impl FaultRates {
 /// acknowledgements of one view that count in a later one.
 pub fn rounds(draw: &mut Draw, pace: Pace, mix: FaultMix) -> Schedule {
     const FLOOD_PROBABILITY: f64 = 0.35;
-    // A few runs begin without a backup. Only the released runs depend on which ones.
+    // A few runs begin without a backup. Only tokens depend on which ones.
     let has_backup = !draw.index.is_multiple_of(7);
     let servers = draw.random.pick(&[2, 3]);
     let mut builder = FailoverRun::new(&mut draw.random, Cluster { servers, has_backup });

@@ -177,8 +177,8 @@ impl Tally<Watching> for Clients {
     }
 }
 
-/// A letter of the value that the command with this number writes. The values of a released run must not change, so
-/// this has arithmetic of its own.
+/// A letter of the value that the command with this number writes. Tokens depend on these values, so this has
+/// arithmetic of its own.
 fn letter_of_value(command: u64, position: u64) -> char {
     const MULTIPLIER: u64 = 0x517c_c1b7_2722_0a95;
     let hash = (command.wrapping_mul(MULTIPLIER).rotate_left(5) ^ position).wrapping_mul(MULTIPLIER);

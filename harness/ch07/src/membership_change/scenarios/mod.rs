@@ -224,7 +224,7 @@ pub fn mixed_faults(draw: &mut Draw) -> Schedule {
 /// It looks for members that are not restored from the log.
 pub fn crashes(draw: &mut Draw) -> Schedule {
     let has_fixed_members = is_first_pair(draw);
-    // Any one run with changes would do. The index is fixed because released replay tokens name this run.
+    // Any one run with changes would do, but tokens depend on which one it is.
     let has_sole_member = draw.index == 4;
     let schedule = restarts::crashes(draw);
     let first = Voters::first(if has_sole_member { 1 } else { schedule.setup.nodes });
@@ -248,7 +248,7 @@ pub fn minority_down(draw: &mut Draw) -> Schedule {
     } else if draw.index < FIRST_RUN_WITH_WRONG_CLOCKS {
         elections::minority_restarts
     } else {
-        // Only released replay tokens have these run numbers, and they must keep their meaning.
+        // Only tokens have these run numbers.
         elections::wrong_clocks
     };
     without_changes(draw, generator)

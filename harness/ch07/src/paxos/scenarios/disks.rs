@@ -145,7 +145,7 @@ pub fn worn_disks_and_silence(draw: &mut Draw) -> Schedule {
 ///
 /// It looks for an acceptor that stops reading its log at a torn record.
 pub fn torn_records(draw: &mut Draw) -> Schedule {
-    // Released replay tokens depend on the choice of roles, here and in the other scenarios that fix them.
+    // Tokens depend on the choice of roles, here and in the other scenarios that fix them.
     depends_on(draw, AcceptanceAfter(0), ROLES[3], draw.case(&[ONE_TORN_RECORD, TWO_TORN_RECORDS, THREE_TORN_RECORDS]))
 }
 

@@ -140,7 +140,7 @@ pub fn duel(draw: &mut Draw) -> Schedule {
 /// All nodes are asked. Messages take the maximum time, or any time up to it.
 fn duel_of_all(draw: &mut Draw) -> Schedule {
     // `duel` comes here in its even runs, and every second of those has a fixed latency. Run 8 is one of them, so there
-    // only the nodes' own choices can break the tie. Released replay tokens depend on the number.
+    // only the nodes' own choices can break the tie. Tokens depend on the number.
     const SIMULTANEOUS_RUN: u64 = 8;
     let max_gap_ms = if draw.index == SIMULTANEOUS_RUN { 0 } else { 20 };
     let has_fixed_latency = draw.index.is_multiple_of(4);

@@ -37,7 +37,7 @@ pub fn returning_candidates(draw: &mut Draw, on_return: OnReturn) -> Schedule {
         let back_ms = between(draw, from_ms + 350, from_ms + 500);
         entries.push(at(at_ms).isolate_for(Who::Node(who), back_ms - at_ms));
         for node in (0..nodes).map(NodeId::new).filter(|node| *node != who) {
-            // This is drawn even where it is not used, because released runs depend on the order of the random numbers.
+            // This is drawn even where it is not used, because tokens depend on the order of the draws.
             let then_ms = between(draw, back_ms, back_ms + 60);
             if on_return == OnReturn::VotersRestart {
                 // They forget which leader they have heard from, or when.

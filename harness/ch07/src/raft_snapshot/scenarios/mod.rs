@@ -141,10 +141,9 @@ pub fn alone_for_a_minute(draw: &mut Draw) -> Schedule {
     with_snapshots(draw, restarts::alone_for_a_minute)
 }
 
-/// A run of `generator`. Released replay tokens with higher run numbers stand for [`mixed_faults`], and must keep
-/// their meaning.
-pub fn mixed_in_old_tokens(draw: &mut Draw, generator: fn(&mut Draw) -> Schedule) -> Schedule {
-    // The number of released runs of a normal check of recovery (`runs 42` in `released_runs.txt`).
+/// A run of `generator`. In a token, a number beyond those of a normal check stands for a run of [`mixed_faults`].
+pub fn or_mixed_faults(draw: &mut Draw, generator: fn(&mut Draw) -> Schedule) -> Schedule {
+    // The number of runs in a normal check of recovery (`runs 42` in `released_runs.txt`).
     const FIRST_MIXED_RUN: u64 = 42;
     if draw.index < FIRST_MIXED_RUN { generator(draw) } else { mixed_faults(draw) }
 }
@@ -162,7 +161,7 @@ pub fn old_entries(draw: &mut Draw) -> Schedule {
 /// It looks for a follower that truncates its log for a stale message.
 pub fn old_entries_twice(draw: &mut Draw) -> Schedule {
     let has_delays = draw.case(&[false, true]);
-    // The copy leaves `draw.random` where it was. Only the released runs depend on that.
+    // The copy leaves `draw.random` where it was. Only tokens depend on that.
     let mut schedule = old_entries(&mut Draw { index: draw.index, random: draw.random.clone() });
     schedule
         .entries

@@ -47,7 +47,7 @@ impl Pacing {
         Pacing { slack_ms: group.slack_ms, allowance_ms: 0, view_changes: 0, in_flight }
     }
 
-    /// Whether the timeouts adapt at all. They don't in the simulator, where released tokens and plays depend on them.
+    /// Whether the timeouts adapt at all. They don't in the simulator, where tokens and plays depend on them.
     pub fn is_adaptive(&self) -> bool {
         self.slack_ms > 0
     }

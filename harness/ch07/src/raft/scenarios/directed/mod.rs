@@ -245,7 +245,7 @@ mod tests {
 
     /// A token names a plot by its number.
     #[test]
-    fn every_number_draws_the_plot_that_was_released() {
+    fn every_number_keeps_its_plot() {
         let digests: Vec<u32> = (0..8_000).map(|number| Faults::NetworkAndCrashes.plot(number).digest()).collect();
         assert_eq!(explore::data::digest(&digests), 0x1499_2053, "new plots need new numbers");
     }

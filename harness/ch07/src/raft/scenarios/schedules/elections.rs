@@ -164,8 +164,7 @@ pub fn short_outage(draw: &mut Draw) -> Schedule {
 ///
 /// It looks for a backoff that grows without a limit.
 pub fn long_outage(draw: &mut Draw) -> Schedule {
-    // A normal check has only runs below 10. Released replay tokens of deep checks have higher numbers, which stand for
-    // the runs of `leader_lost`, and must keep that meaning.
+    // A normal check has only runs below 10. In a token, a higher number stands for a run of `leader_lost`.
     const FIRST_MIXED_RUN: u64 = 10;
     if draw.index < FIRST_MIXED_RUN { lost_leader(draw, AfterLoss::LongOutage) } else { leader_lost(draw) }
 }

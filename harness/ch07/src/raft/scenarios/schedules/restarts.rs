@@ -25,7 +25,7 @@ enum CrashCase {
 impl CrashCase {
     fn of(draw: &Draw) -> Self {
         // `Unsynced(n)` is the nth handler that leaves an unsynced write. `raft` has the runs 0 to 5, so its last run
-        // gets past the first two such handlers. Released replay tokens depend on these ranges.
+        // gets past the first two such handlers. Tokens depend on these ranges.
         match draw.index {
             0..2 => CrashCase::AfterARepair,
             2..5 => CrashCase::AtRandomAnd(When::Unsynced(1)),

@@ -82,6 +82,7 @@ pub fn all_show_the_same<V: PartialEq + Display>(reads: &[Read<V>]) -> Verdict {
             "the same value at all nodes",
             format!("{} at {}, but {} at {}", first.value, first.node, other.value, other.node),
         )
+        .about([first.node, other.node])
         .because(first.at)
         .at(other.at)),
     }
@@ -125,9 +126,8 @@ pub fn is_answered<X: Replicated>(history: &History<X>) -> Verdict {
                     asked.node == node && wanted == number && change.is_none() == value.is_some()
                 }) else {
                     let happened = format!("{node}'s response matches no request that it had just received");
-                    return Err(
-                        Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")).at(observed.event)
-                    );
+                    let violation = Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`"));
+                    return Err(violation.about([node]).at(observed.event));
                 };
                 unanswered.remove(index);
             }
@@ -137,7 +137,7 @@ pub fn is_answered<X: Replicated>(history: &History<X>) -> Verdict {
     }
     let Some((asked, request)) = unanswered.first() else { return Ok(()) };
     let happened = format!("{} did not respond to request `{request}` at once", asked.node);
-    Err(Violation::of(ANSWERS, happened, ONE_RESPONSE, "no response").at(asked.event))
+    Err(Violation::of(ANSWERS, happened, ONE_RESPONSE, "no response").about([asked.node]).at(asked.event))
 }
 
 /// The rule [`is_answered`] for a search, which has no times: a node must answer a request before it gets another.
@@ -151,7 +151,7 @@ impl AnswersAlone {
     fn is_answered(&self, node: NodeId) -> Verdict {
         self.unanswered.get(&node).map_or(Ok(()), |(number, _)| {
             let happened = format!("{node} did not respond to request #{number} at once");
-            Err(Violation::of(ANSWERS, happened, ONE_RESPONSE, "no response"))
+            Err(Violation::of(ANSWERS, happened, ONE_RESPONSE, "no response").about([node]))
         })
     }
 }
@@ -168,7 +168,7 @@ impl<X: Replicated> Monitor<X> for AnswersAlone {
                 let (number, value) = X::answer_parts(answer);
                 if self.unanswered.remove(&node) != Some((number, value.is_some())) {
                     let happened = format!("{node}'s response does not match the request that it had just received");
-                    return Err(Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")));
+                    return Err(Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")).about([node]));
                 }
             }
             Fact::Crashed => drop(self.unanswered.remove(&node)),
@@ -215,11 +215,8 @@ pub fn falls_silent<X: Replicated>(history: &History<X>, evidence: &mut Evidence
                     ),
                     format!("{messages} messages from {from_ms} ms to {until_ms} ms"),
                 );
-                return Err(violation.with_remark_at_ms(
-                    until_ms,
-                    Lane::from(**from),
-                    format!("has sent {to} too much"),
-                ));
+                let remark = format!("has sent {to} too much");
+                return Err(violation.about([**from, **to]).with_remark_at_ms(until_ms, Lane::from(**from), remark));
             }
         }
     }

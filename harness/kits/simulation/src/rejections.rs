@@ -177,7 +177,8 @@ impl Run<'_> {
         // A rejection may come after the answer, and the promise is not broken until it does.
         let last = earlier.iter().map(|it| it.rejection).fold(answer, usize::max);
         let causes = needed.iter().map(|it| it.rejection).chain([answer]).filter(|index| *index != last);
-        let violation = Violation { happened, expected, ..violation }.at(self.facts[last].event);
+        let rejecters = needed.iter().map(|it| self.facts[it.rejection].node);
+        let violation = Violation { happened, expected, ..violation }.about(rejecters).at(self.facts[last].event);
         causes.map(|index| self.facts[index].event).fold(violation, Violation::because)
     }
 
@@ -193,6 +194,7 @@ impl Run<'_> {
         );
         let actual = format!("it is rejected, and then answered with `{}`", output.value.shortened());
         Violation::of(LINEARIZABLE, happened, "a rejected request is never carried out", actual)
+            .about([node, self.facts[operation.rejection].node])
             .at(event)
             .because(self.facts[operation.rejection].event)
     }

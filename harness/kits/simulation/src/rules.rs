@@ -166,7 +166,8 @@ impl Monitor<Own> for Conditions {
         for index in 0..self.watched.len() {
             let (position, read) = self.watched[index];
             if !read.intersection(changed).is_empty() {
-                self.watched[index].1 = self.evaluate(&self.system.conditions[position])?;
+                let condition = &self.system.conditions[position];
+                self.watched[index].1 = self.evaluate(condition).map_err(|violation| violation.about([node]))?;
             }
         }
         Ok(())

@@ -91,7 +91,7 @@ fn wrong_value<'a>(
     let violation =
         Violation::of(title, happened, expected, format!("{}, which is {difference} {side} than {sum}", read.value));
     let suspect = changes.max_by_key(|change| (amount(change).unsigned_abs() == difference, change.at_ms));
-    suspect.into_iter().fold(violation.at(read.at), |violation, change| violation.because(change.at))
+    suspect.into_iter().fold(violation.about([read.node]).at(read.at), |violation, change| violation.because(change.at))
 }
 
 /// A value includes every change that this node has done, and possibly some of the other changes.
@@ -241,7 +241,8 @@ fn keeps_trying(operations: &Operations<'_>) -> Verdict {
     );
     let expected = "a message at least every 2 s: the partition may end at any moment, and they must agree 2 s later";
     let violation = Violation::of(KEEPS_TRYING, happened, expected, format!("none for {} ms", to - from))
-        .by_fine_print("Keep trying");
+        .by_fine_print("Keep trying")
+        .about([last.node]);
     Err(violation.because(last.at).with_remark_at_ms(*to, Lane::from(last.node), "has been silent for too long"))
 }
 

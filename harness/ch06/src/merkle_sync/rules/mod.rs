@@ -73,7 +73,7 @@ pub fn answers_alone(history: &History, evidence: &mut Evidence) -> Verdict {
         if end.is_none_or(|end| end.at_us > requested.at_us) {
             let happened = format!("{} did not respond to request `{request}` at once", requested.node);
             let violation = Violation::of(ALONE, happened, ONE_RESPONSE, "no response");
-            return Err(violation.at(requested.event));
+            return Err(violation.about([requested.node]).at(requested.event));
         }
     }
     evidence.count_many(ANSWERED, history.answers().any(|(_, answer)| matches!(answer, Answer::Done { .. })).into());
@@ -155,7 +155,7 @@ fn all_learn_in_time(history: &History, backups: &[Table]) -> Verdict {
     for ((observed, table), (other, theirs)) in last.iter().zip(last.iter().cycle().skip(1)) {
         let source = || format!("was in {}'s table, {}", other.node, deadline_clause());
         has_all(title_of_agreement(history), observed.node, table, theirs, source)
-            .map_err(|violation| violation.because(other.event).at(observed.event))?;
+            .map_err(|violation| violation.about([other.node]).because(other.event).at(observed.event))?;
     }
     Ok(())
 }
@@ -166,7 +166,8 @@ fn knows_all(history: &History, backups: &[Table], observed: &TimedFact<Syncing>
     for other in history.nodes().filter(|other| history.up[other.index()] && *other != observed.node) {
         has_all(title_of_agreement(history), observed.node, table, &backups[other.index()], || {
             format!("is in {other}'s backup, {}", deadline_clause())
-        })?;
+        })
+        .map_err(|violation| violation.about([other]))?;
     }
     for (index, requested, request) in history.requests() {
         let Request::Write { number, key, entry } = request else { continue };
@@ -181,7 +182,7 @@ fn knows_all(history: &History, backups: &[Table], observed: &TimedFact<Syncing>
                 || format!("was written to {} at {} ms, {}", requested.node, requested.at_ms(), deadline_clause());
             let wanted = Table::from([(*key, *entry)]);
             has_all(title_of_agreement(history), observed.node, table, &wanted, source)
-                .map_err(|violation| violation.because(requested.event))?;
+                .map_err(|violation| violation.about([requested.node]).because(requested.event))?;
         }
     }
     Ok(())
@@ -268,7 +269,7 @@ pub fn cheap_repair(history: &History, evidence: &mut Evidence) -> Verdict {
     );
     let violation = cite_headers(Violation::of(CHEAP_REPAIR, happened, expected, actual), bytes, count, max_bytes);
     let until_ms = history.run.end_ms.min(from_ms + AGREED_MS);
-    Err(violation.with_remark_at_ms(until_ms, Lane::from(one), format!("{bytes} bytes were used")))
+    Err(violation.about([one, other]).with_remark_at_ms(until_ms, Lane::from(one), format!("{bytes} bytes were used")))
 }
 
 /// Once the replicas had to agree, no link carries many bytes in any period.
@@ -295,7 +296,7 @@ pub fn say_little(history: &History, evidence: &mut Evidence) -> Verdict {
             let actual = format!("{bytes} bytes in {}", plural(count, "message"));
             let violation =
                 cite_headers(Violation::of(SAY_LITTLE, happened, expected, actual), bytes, count, IDLE_BYTES);
-            return Err(violation.with_remark_at_ms(
+            return Err(violation.about([from, to]).with_remark_at_ms(
                 sends.at_us.div_ceil(1_000),
                 Lane::from(from),
                 format!("has sent {to} too much"),

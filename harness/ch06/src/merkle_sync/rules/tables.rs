@@ -43,7 +43,7 @@ pub fn has_all(
     let shown = describe_entry(table.get(&key));
     let found = if table.contains_key(&key) { "an outdated entry" } else { "no entry" };
     let happened = format!("{node} returned {found} for key {key}, although {entry} {}", source());
-    Err(Violation::of(title, happened, format!("{entry}, or a newer entry"), shown))
+    Err(Violation::of(title, happened, format!("{entry}, or a newer entry"), shown).about([node]))
 }
 
 /// The end of a sentence about something that a replica had time to learn.
@@ -91,7 +91,7 @@ impl Tables {
         };
         let Some((key, entry)) = table.iter().find(|(key, entry)| !is_real(**key, **entry)) else { return Ok(()) };
         let happened = format!("{node} returned an entry for key {key} that is in no backup and was never written");
-        Err(Violation::of(SHOWS, happened, "only entries from backups and writes", entry.to_string()))
+        Err(Violation::of(SHOWS, happened, "only entries from backups and writes", entry.to_string()).about([node]))
     }
 }
 
@@ -136,6 +136,7 @@ impl Monitor<Syncing> for Tables {
     fn overdue(&self) -> Verdict {
         let Some([(node, table), (other, theirs)]) = self.lagging() else { return Ok(()) };
         has_all(CONVERGE, node, table, theirs, || format!("was in {other}'s table, {}", deadline_clause()))
+            .map_err(|violation| violation.about([other]))
     }
 
     fn blamed(&self) -> Option<NodeId> {
@@ -184,7 +185,7 @@ impl Monitor<Syncing> for Answers {
                 let was_open = self.unanswered.remove(&(node, answer.number(), matches!(answer, Answer::Table { .. })));
                 if !was_open {
                     let happened = format!("{node}'s response matches no request that it had open");
-                    return Err(Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")));
+                    return Err(Violation::of(ANSWERS_FIT, happened, ONE_RESPONSE, format!("`{answer}`")).about([node]));
                 }
             }
             Fact::Crashed => self.unanswered.retain(|(replica, ..)| *replica != node),

@@ -40,6 +40,7 @@ pub fn idle_messages_do_not_grow(history: &History<Listing>, slack_bytes: usize)
         ),
         format!("at most {max_bytes} bytes: {slack_bytes} more than during the first {FEW_REMOVALS} removals"),
         format!("the longest of those early messages had {early_bytes} bytes"),
-    );
+    )
+    .about([long.from]);
     Err(violation.by_fine_print("Growth").with_remark_at_us(long.at_us, Lane::from(long.from), "sends too much"))
 }

@@ -252,10 +252,8 @@ impl Oracle for Ledger {
                 let wrong = |WrongSet { title, is_back, element, why }| {
                     let (happened, expected) =
                         describe_wrong_set(id(node), &element, elements.contains(&element), &why);
-                    self.blame(
-                        is_back,
-                        Violation::of(title, happened, expected, Elements(elements.clone()).to_string()),
-                    )
+                    let violation = Violation::of(title, happened, expected, Elements(elements.clone()).to_string());
+                    self.blame(is_back, violation.about([id(node)]))
                 };
                 let mut shown = 0;
                 for element in elements {
@@ -306,7 +304,7 @@ impl Oracle for Ledger {
                 let happened = format!("{}, n1 and {node} still returned different values", after_time_to_agree());
                 let actual = format!("{first} at n1, but {shown} at {node}");
                 let violation = Violation::of(AGREE, happened, "the same value at all nodes", actual);
-                return Err(self.blame(false, violation));
+                return Err(self.blame(false, violation.about([id(0), node])));
             }
             let allowed = max_disk_bytes(nodes, shown.count_ones());
             if bytes > allowed {
@@ -318,7 +316,7 @@ impl Oracle for Ledger {
                 );
                 let violation =
                     Violation::of(DISK, happened, format!("at most {allowed} bytes: {rule}"), format!("{bytes} bytes"));
-                return Err(Blame(&[DISK], Box::new(cite_bytes_if_close(violation, bytes, allowed))));
+                return Err(Blame(&[DISK], Box::new(cite_bytes_if_close(violation.about([node]), bytes, allowed))));
             }
         }
         Ok(())

@@ -99,7 +99,7 @@ impl<'a> ShownSet<'a> {
             count => format!("a set of {count} elements"),
         };
         let (happened, expected) = describe_wrong_set(*node, element, value.0.contains(element), &why);
-        Violation::of(title, format!("{} {happened}", self.when), expected, set).at(*at)
+        Violation::of(title, format!("{} {happened}", self.when), expected, set).about([*node]).at(*at)
     }
 
     /// The set has all the elements that it must have, and none that it must not have.
@@ -274,7 +274,7 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
                 ),
                 disk_use(bytes, elements, removed),
             );
-            let violation = cite_bytes_if_close(violation, bytes, allowed);
+            let violation = cite_bytes_if_close(violation.about([node]), bytes, allowed);
             return Err(history.missing(violation, node, "its disk holds too much"));
         }
     }

@@ -273,7 +273,10 @@ impl Texts {
                     );
                     let expected = format!("{between:?} before {first:?} or after {second:?}");
                     let mixed = Violation::of(NOT_MIXED, happened, expected, shown).by_fine_print("Heard of");
-                    return Err(TextViolation::Mixed(Box::new(mixed), [*between, *second]));
+                    return Err(TextViolation::Mixed(
+                        Box::new(mixed.about([node, writer, intruder])),
+                        [*between, *second],
+                    ));
                 }
             }
         }
@@ -303,12 +306,8 @@ pub fn are_equal(texts: &[(NodeId, Vec<char>)]) -> Verdict {
     let agreed_s = AGREED_MS / 1_000;
     let happened =
         format!("after {agreed_s} s without a request or a fault, {one} and {other} still showed different texts");
-    Err(Violation::of(
-        TOGETHER,
-        happened,
-        "the same text at all nodes",
-        format!("{first} at {one}, but {second} at {other}"),
-    ))
+    let actual = format!("{first} at {one}, but {second} at {other}");
+    Err(Violation::of(TOGETHER, happened, "the same text at all nodes", actual).about([*one, *other]))
 }
 
 /// The rule for texts, up to this level. It is settled when all texts are equal.
@@ -342,7 +341,7 @@ impl<const LEVEL: u8> Monitor<Editing> for TextRules<LEVEL> {
             TextViolation::Plain(violation)
             | TextViolation::Showed(violation, _)
             | TextViolation::Mixed(violation, _)
-            | TextViolation::Reversed(violation, _) => *violation,
+            | TextViolation::Reversed(violation, _) => violation.about([node]),
         })
     }
 
@@ -395,7 +394,7 @@ fn explain(mut texts: Texts, mut violation: Violation, history: &[Seen<'_, Editi
             continue;
         };
         reasons.push(format!("{node} had shown {}", quote_around(text, first)));
-        violation = violation.because(*event);
+        violation = violation.about([*node]).because(*event);
         chain = &chain[end..];
     }
     violation.happened += &format!(", although {}", reasons.join(" and "));

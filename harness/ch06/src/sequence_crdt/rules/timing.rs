@@ -25,7 +25,9 @@ pub fn answers_at_once(history: &History) -> Verdict {
     for (index, asked, request) in history.requests() {
         if history.end_of(index, |done| done.0 == request.number).is_none_or(|end| end.at_us > asked.at_us) {
             let happened = format!("{} did not respond to request `{request}` at once", asked.node);
-            return Err(Violation::of(AT_ONCE, happened, ONE_RESPONSE, "no response").at(asked.event));
+            return Err(Violation::of(AT_ONCE, happened, ONE_RESPONSE, "no response")
+                .about([asked.node])
+                .at(asked.event));
         }
     }
     Ok(())
@@ -153,7 +155,7 @@ fn late_violation(
     );
     let violation =
         Violation::of(TOGETHER, happened, format!("a text {wanted} {character:?}"), shown).because(first.event);
-    violation.with_remark_at_ms(at_ms, Lane::from(node), format!("{words} {character:?}"))
+    violation.about([node, first.node]).with_remark_at_ms(at_ms, Lane::from(node), format!("{words} {character:?}"))
 }
 
 /// No link carries more bytes in any period than the recent requests allow.
@@ -196,7 +198,11 @@ pub fn costs_little(history: &History) -> Verdict {
                 let violation = if bytes <= 2 * max_bytes { violation.by_fine_print("Bytes") } else { violation };
                 let last_ms = sends[end - 1].at_us.div_ceil(1_000);
                 let lane = Lane::from(from);
-                return Err(violation.with_remark_at_ms(last_ms, lane, format!("has sent {to} too much")));
+                return Err(violation.about([from, to]).with_remark_at_ms(
+                    last_ms,
+                    lane,
+                    format!("has sent {to} too much"),
+                ));
             }
             bytes -= first.bytes;
         }

@@ -36,6 +36,7 @@ pub fn stays(history: &History) -> Verdict {
                 "a shard is served without interruption until some group is told that it has a new owner",
                 "not served",
             )
+            .about([node])
             .at(last.expect("it had the shard").event));
         }
         groups.record(observed);
@@ -84,7 +85,7 @@ pub fn undisturbed(history: &History, evidence: &mut Evidence) -> Verdict {
         );
         let expected =
             format!("a result within {ANSWER_MS} ms, even if other shards are moving or other groups are down");
-        let violation = Violation::of(STAYS, happened, expected, reaction).because(arrival.event);
+        let violation = Violation::of(STAYS, happened, expected, reaction).about([node]).because(arrival.event);
         let due_us = arrival.at_us + ANSWER_MS * 1_000;
         let lane = Lane::from(node);
         return Err(match end {
@@ -131,15 +132,15 @@ pub fn quick(history: &History, evidence: &mut Evidence) -> Verdict {
                 // With only one group on its path, the shard did not have to move.
                 let has_to_move = path.len() > 1;
                 let title = if has_to_move { QUICK_MOVE } else { OWNER_SERVES };
-                let path = list_in_words(&Vec::from_iter(path));
+                let involved = list_in_words(&Vec::from_iter(&path));
                 let happened = format!(
                     "{owner} owns {shard} under assignment {latest}, but still does not serve it {MOVE_MS} ms after \
-                     every group involved ({path}) was up and knew that"
+                     every group involved ({involved}) was up and knew that"
                 );
                 let since = thousands(wait.since_us / 1_000);
                 let expected =
                     format!("it is served within {MOVE_MS} ms, counted from {since} ms, even if other groups are down");
-                let violation = Violation::of(title, happened, expected, "not served");
+                let violation = Violation::of(title, happened, expected, "not served").about([owner]).about(path);
                 let violation = if has_to_move { violation.by_fine_print("The path") } else { violation };
                 let by_then = &history.facts[..history.facts.partition_point(|observed| observed.at_us <= due_us)];
                 let lane = Lane::from(owner);

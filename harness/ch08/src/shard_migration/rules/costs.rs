@@ -133,7 +133,9 @@ pub fn nothing_left(history: &History, evidence: &mut Evidence) -> Verdict {
                 format!("{bytes} bytes, including {records}; {}", no_longer_served(history, node)),
             );
             let violation = if fits_without_names { violation.by_fine_print("The disk") } else { violation };
-            return Err(history.missing(violation, node, format!("has {bytes} bytes")).with_brief_diagram());
+            return Err(history
+                .missing(violation.about([node]), node, format!("has {bytes} bytes"))
+                .with_brief_diagram());
         }
     }
     Ok(())

@@ -108,7 +108,8 @@ impl OneGroup {
                 format!("{node} and {other} both serve {shard} at the same time"),
                 "at most one group serves a shard at a time, or else their copies would diverge",
                 format!("{other} and {node}"),
-            ));
+            )
+            .about([node, *other]));
         }
         for ((_, id), shard) in self.answered.iter().filter(|((other, _), _)| *other == node) {
             if !view.serves(*shard) {
@@ -119,7 +120,8 @@ impl OneGroup {
                     ),
                     "`NotMine`, unless the group serves the shard",
                     "a result",
-                ));
+                )
+                .about([node]));
             }
         }
         self.answered.retain(|(other, _), _| *other != node);
@@ -242,7 +244,8 @@ impl Monitor<Moving> for Recovered {
                 format!("{owner} owns {shard} under assignment {number}, but still does not serve it"),
                 format!("every shard is served by its owner after {ms} ms with no faults and no news of assignments"),
                 "not served",
-            ));
+            )
+            .about([owner]));
         }
         Monitor::<Moving>::settled(&self.answered).map_err(|violation| violation.of_promise(ANSWERED))
     }

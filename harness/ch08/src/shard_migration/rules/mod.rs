@@ -90,7 +90,8 @@ fn served_in_time(history: &History) -> Verdict {
             thousands(PATIENCE_MS)
         ),
         "not served",
-    );
+    )
+    .about([owner]);
     let remark = format!("does not serve {shard}");
     Err(with_last_server(violation, shard, by_then).with_remark_at_ms(due_ms, Lane::from(owner), remark))
 }

@@ -84,7 +84,7 @@ fn wrong_reaction(title: &'static str, groups: &Groups, node: NodeId, shard: Sha
     } else {
         format!("{node} does not serve {shard}, but did not redirect a request for one of its keys to the owner")
     };
-    let violation = Violation::of(title, happened, expected, reaction);
+    let violation = Violation::of(title, happened, expected, reaction).about([node]);
     // That a group must redirect to another group at once is in the contract's first stage, not in its fine print.
     let is_plain = title == SAYS_NOT_MINE && owner != Some(node);
     if is_plain { violation } else { violation.by_fine_print("Naming the owner") }

@@ -124,7 +124,7 @@ pub fn trips_end(history: &History) -> Verdict {
         let Some((node, why)) = deadline.state.unfinished() else { return Ok(()) };
         let due_ms = thousands(deadline.due_ms);
         let happened = format!("trip {id} has not ended by {due_ms} ms, after {end_ms} ms without a fault: {why}");
-        Err(deadline.missed(ENDS, node, happened, ENDED))
+        Err(deadline.missed(ENDS, node, happened, ENDED).about([node]))
     };
     let ledger = at_deadlines(history, |request_ms| request_ms.max(heal_ms) + END_MS, at_its_end)?;
     match ended.iter().find(|(id, counts, _)| ledger.trips[id].counts != *counts) {
@@ -149,7 +149,8 @@ fn stays_as_it_is(history: &History, id: u64, counts: &[Counts], due_ms: u64) ->
             observed.node,
             thousands(due_ms)
         );
-        let violation = state.violation(title, happened, "after a trip's deadline, none of its legs changes");
+        let expected = "after a trip's deadline, none of its legs changes";
+        let violation = state.violation(title, happened, expected).about([observed.node]);
         return Err(with_causes(violation, &state.trip, &facts_until(history, due_ms)).at(observed.event));
     }
     Ok(())
@@ -194,7 +195,7 @@ pub fn nobody_waits(history: &History, evidence: &mut Evidence) -> Verdict {
             let happened = format!("trip {id} met no fault, but has not ended {answer_ms} ms after its request: {why}");
             let is_open = |other: &TripState| other.trip.id != id && other.unfinished().is_some();
             let title = if deadline.ledger.trips.values().any(is_open) { NO_WAITING } else { ENDS_SOON };
-            return Err(deadline.missed(title, node, happened, ENDED));
+            return Err(deadline.missed(title, node, happened, ENDED).about([node]));
         }
         if deadline.state.answer == Some(Outcome::Booked)
             && deadline.state.counts.iter().all(|leg| leg.booked > leg.cancelled)
@@ -293,7 +294,7 @@ pub fn disks_are_small(history: &History) -> Verdict {
                 holds,
             )
             .by_fine_print("Bytes");
-            return Err(history.missing(violation, node, "its disk is not small again"));
+            return Err(history.missing(violation.about([node]), node, "its disk is not small again"));
         }
     }
     Ok(())

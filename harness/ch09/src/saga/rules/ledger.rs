@@ -216,12 +216,14 @@ impl Ledger {
             return Ok(());
         }
         let mut trips = self.trips.values();
-        let Some((state, (_, why))) = trips.find_map(|state| Some((state, state.unfinished()?))) else { return Ok(()) };
+        let Some((state, (node, why))) = trips.find_map(|state| Some((state, state.unfinished()?))) else {
+            return Ok(());
+        };
         let id = state.trip.id;
         let end_ms = thousands(END_MS);
         let violation =
             state.violation(ENDS, format!("trip {id} has not ended after {end_ms} ms without a fault: {why}"), ENDED);
-        Err(TripViolation { trip: id, violation })
+        Err(TripViolation { trip: id, violation: violation.about([node]) })
     }
 
     /// Records an answer.
@@ -259,7 +261,8 @@ impl Ledger {
                     plural(before.calls().len() as u64, "call")
                 );
                 let violation =
-                    Violation::of(KEEPS_CALLS, happened, "a service keeps every call that it has shown", actual);
+                    Violation::of(KEEPS_CALLS, happened, "a service keeps every call that it has shown", actual)
+                        .about([guard]);
                 return Err(TripViolation { trip: leg.trip, violation: violation.by_fine_print("Shown calls") });
             }
             if let Some(count) = self.counter_mut(guard, *action, leg) {
@@ -296,7 +299,7 @@ impl Ledger {
                 "each leg goes to its own service, exactly as the client requested it",
                 format!("{leg:?}"),
             );
-            return if is_checked { Err(violation) } else { Ok(()) };
+            return if is_checked { Err(violation.about([guard])) } else { Ok(()) };
         };
         *count += 1;
         let state = &self.trips[&leg.trip];
@@ -308,7 +311,7 @@ impl Ledger {
             _ => return self.check_trip(state),
         };
         let expected = "at most one booking, then at most one cancellation";
-        Err(state.violation(ONCE, format!("{guard} {done} {leg}{why}"), expected))
+        Err(state.violation(ONCE, format!("{guard} {done} {leg}{why}"), expected).about([guard]))
     }
 
     /// Whether the state of a trip is one that the contract allows.
@@ -330,7 +333,8 @@ impl Ledger {
         {
             let happened =
                 format!("{} has booked {last}, but {} has not booked leg {}", last.guard, gap.guard, gap.index);
-            return Some(state.violation(ORDER, happened, "a leg is booked only after all earlier legs"));
+            let expected = "a leg is booked only after all earlier legs";
+            return Some(state.violation(ORDER, happened, expected).about([last.guard, gap.guard]));
         }
         let first = state.legs(|leg| leg.cancelled > 0).next()?;
         let held = state.legs(is_held).find(|leg| leg.index > first.index && self.is_up_to_date(leg))?;
@@ -338,11 +342,8 @@ impl Ledger {
             "{} has cancelled {first}, but the later leg {} is booked at {}",
             first.guard, held.index, held.guard
         );
-        Some(state.violation(
-            ORDER,
-            happened,
-            "a leg is cancelled only while no later leg is booked, and no later leg is booked after that",
-        ))
+        let expected = "a leg is cancelled only while no later leg is booked, and no later leg is booked after that";
+        Some(state.violation(ORDER, happened, expected).about([first.guard, held.guard]))
     }
 
     /// The violation if the answer does not match the pivot.
@@ -361,7 +362,7 @@ impl Ledger {
         let Leg { trip, guard, .. } = pivot;
         let happened =
             format!("{} responded `{answer:?}` for trip {trip}, but {guard} {verb} its pivot", coordinator());
-        Some(state.violation(ANSWERS, happened, expected))
+        Some(state.violation(ANSWERS, happened, expected).about([coordinator(), *guard]))
     }
 }
 
@@ -370,7 +371,8 @@ fn cancelled_despite_pivot(state: &TripState) -> Option<Violation> {
     let pivot = state.legs(|leg| leg.booked > 0).find(|leg| leg.index == state.trip.pivot)?;
     let leg = state.legs(|leg| leg.cancelled > 0).next()?;
     let happened = format!("{leg} was cancelled at {}, although {} has booked the pivot", leg.guard, pivot.guard);
-    Some(state.violation(PIVOT, happened, "if a trip's pivot is booked, none of its legs is ever cancelled"))
+    let expected = "if a trip's pivot is booked, none of its legs is ever cancelled";
+    Some(state.violation(PIVOT, happened, expected).about([leg.guard, pivot.guard]))
 }
 
 #[cfg(test)]

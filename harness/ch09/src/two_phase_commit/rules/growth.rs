@@ -40,7 +40,11 @@ pub fn disks_do_not_grow(history: &History<Banking>) -> Verdict {
                     thousands(many)
                 ),
             );
-            return Err(history.missing(violation.by_fine_print("Growth"), node, "keeps finished transfers"));
+            return Err(history.missing(
+                violation.about([node]).by_fine_print("Growth"),
+                node,
+                "keeps finished transfers",
+            ));
         }
     }
     Ok(())

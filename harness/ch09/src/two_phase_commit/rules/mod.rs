@@ -237,6 +237,7 @@ fn nobody_guesses(history: &History, evidence: &mut Evidence) -> Verdict {
         "a branch stays in doubt until it hears from a node that knows the outcome",
         format!("its `in_doubt` dropped at {at_ms} ms; the coordinator had been down since {since_ms} ms"),
     )
+    .about([branch])
     .because(crash)
     .at(guess.event))
 }
@@ -279,7 +280,7 @@ pub fn logs_are_cut(history: &History, evidence: &mut Evidence) -> Verdict {
                 format!("{} and {} bytes", plural(*records as u64, "record"), thousands(*bytes as u64)),
             )
             .by_fine_print("Small disks");
-            return Err(history.missing(violation, node, "its disk is not small again"));
+            return Err(history.missing(violation.about([node]), node, "its disk is not small again"));
         }
     }
     everything(history, evidence)

@@ -186,7 +186,8 @@ impl ExpectedBalance {
             format!("the final balance of account {account} at {branch} does not match what the clients were told"),
             format!("{sum} (the sum of the committed transfers)"),
             balance.to_string(),
-        ))
+        )
+        .about([branch]))
     }
 
     /// How many of the unanswered transfers were applied. The balance shows that only if they all have one amount.
@@ -258,17 +259,14 @@ impl TransferMonitor {
                 *sums.entry(posting.account).or_default() += i128::from(times) * i128::from(posting.cents);
                 if !(0..=1).contains(&times) {
                     let happened = format!("was applied {times} times at {branch}");
-                    return Err(self.violation(ONCE, index, &happened, "each branch applies a transfer at most once"));
+                    let expected = "each branch applies a transfer at most once";
+                    return Err(self.violation(ONCE, index, &happened, expected).about([branch]));
                 }
                 // *A commit stays* lets a crash undo a commit if the branch is in doubt about it again.
                 if times < before && now.in_doubt == 0 {
                     let happened = format!("was applied at {branch}, but later undone");
-                    return Err(self.violation(
-                        COMMIT_STAYS,
-                        index,
-                        &happened,
-                        "a transfer stays applied, unless a crash puts the branch back in doubt about it",
-                    ));
+                    let expected = "a transfer stays applied, unless a crash puts the branch back in doubt about it";
+                    return Err(self.violation(COMMIT_STAYS, index, &happened, expected).about([branch]));
                 }
             }
         }
@@ -280,7 +278,8 @@ impl TransferMonitor {
                 format!("account {account} at {branch} has a balance that its transfers do not add up to"),
                 "the sum of the committed transfers, each applied once",
                 balance.to_string(),
-            )),
+            )
+            .about([branch])),
         }
     }
 
@@ -319,7 +318,7 @@ impl TransferMonitor {
                     "got no response; of the transfers like it, {behind} applied {fewer}, but {ahead} applied {more}"
                 );
                 let expected = "even without a response, a transfer is applied at all of its branches or at none";
-                return Some((behind, self.violation(ALL_OR_NONE, index, &happened, expected)));
+                return Some((behind, self.violation(ALL_OR_NONE, index, &happened, expected).about([behind, ahead])));
             }
         }
         None
@@ -382,7 +381,8 @@ impl TransferMonitor {
             list_in_words(&missing),
             list_in_words(&applied)
         );
-        Err(self.violation(ALL_OR_NONE, index, &happened, "either all of its branches apply it, or none does"))
+        let expected = "either all of its branches apply it, or none does";
+        Err(self.violation(ALL_OR_NONE, index, &happened, expected).about(missing).about(applied))
     }
 
     fn check_truth(&self, index: usize) -> Verdict {
@@ -395,12 +395,8 @@ impl TransferMonitor {
             _ => return Ok(()),
         };
         let happened = format!("was reported as {answer} by {}, but {fate}", coordinator());
-        Err(self.violation(
-            TRUTH,
-            index,
-            &happened,
-            "the outcome that the client is told is final, and every branch follows it",
-        ))
+        let expected = "the outcome that the client is told is final, and every branch follows it";
+        Err(self.violation(TRUTH, index, &happened, expected).about([coordinator()]))
     }
 
     fn check_unanimity(&self, index: usize) -> Verdict {
@@ -412,22 +408,18 @@ impl TransferMonitor {
             return Ok(());
         }
         let applied = self.branches_of(index).applied;
-        let fate = if tracked.is_committed() {
-            format!("committed by {}", coordinator())
+        let (fate, committers) = if tracked.is_committed() {
+            (format!("committed by {}", coordinator()), vec![coordinator()])
         } else if !applied.is_empty() {
-            format!("applied at {}", list_in_words(&applied))
+            (format!("applied at {}", list_in_words(&applied)), applied)
         } else {
             return Ok(());
         };
         let (title, why) =
             if tracked.is_refused() { (REFUSAL, ", although one of its accounts is frozen") } else { (ALL_AGREE, "") };
         let happened = format!("was {fate} without a yes vote from {}{why}", list_in_words(&without_yes));
-        Err(self.violation(
-            title,
-            index,
-            &happened,
-            "without a yes vote from every branch, the transfer is not committed, and no branch applies it",
-        ))
+        let expected = "without a yes vote from every branch, the transfer is not committed, and no branch applies it";
+        Err(self.violation(title, index, &happened, expected).about(committers).about(without_yes))
     }
 
     fn check_progress(&self, index: usize) -> Verdict {
@@ -437,17 +429,17 @@ impl TransferMonitor {
         }
         self.check_atomicity(index)?;
         let missing = self.branches_of(index).missing;
-        let (title, fate) = match tracked.answer {
-            None => (ANSWERED, format!("got no response from {}", coordinator())),
-            Some(Outcome::Aborted) => (COMMIT, format!("was aborted by {}", coordinator())),
+        let (title, fate, nodes) = match tracked.answer {
+            None => (ANSWERED, format!("got no response from {}", coordinator()), vec![coordinator()]),
+            Some(Outcome::Aborted) => (COMMIT, format!("was aborted by {}", coordinator()), vec![coordinator()]),
             Some(Outcome::Committed) if missing.is_empty() => return Ok(()),
             Some(Outcome::Committed) => {
-                (TRUTH, format!("was reported as committed but not applied at {}", list_in_words(&missing)))
+                (TRUTH, format!("was reported as committed but not applied at {}", list_in_words(&missing)), missing)
             }
         };
         let happened = format!("{fate}, although no fault affected it");
         let expected = "no branch may refuse it, so the response is `Committed` and all of its branches apply it";
-        Err(self.violation(title, index, &happened, expected))
+        Err(self.violation(title, index, &happened, expected).about(nodes))
     }
 
     fn branch_in_doubt(&self) -> Option<(&NodeId, &BranchView)> {
@@ -461,7 +453,8 @@ impl TransferMonitor {
             format!("{branch} is still in doubt at the deadline"),
             format!("no branch is in doubt after {} ms with no faults and no response due", thousands(SETTLE_MS)),
             format!("its `in_doubt` still counts {}", plural(view.in_doubt as u64, "transfer")),
-        ))
+        )
+        .about([*branch]))
     }
 
     /// A violation about one transfer, with all that is known of it.

@@ -153,6 +153,7 @@ fn delivered_in_time(
         ),
         actual,
     )
+    .about([*node, broadcast.origin, first])
     .because(cause);
     let violation = if counts_from_stable { violation.by_fine_print("Stable") } else { violation };
     Err(violation.with_remark_at_ms(

@@ -35,7 +35,8 @@ impl Monitor<Broadcasting> for Agreement {
             format!("{other} delivered value {first} for broadcast {broadcast}, but {node} delivered value {value}"),
             format!("the same value at every correct node, whatever {} has told each of them", broadcast.origin),
             all.join(", "),
-        ))
+        )
+        .about([*other, broadcast.origin, node]))
     }
 }
 
@@ -60,7 +61,8 @@ impl Monitor<Broadcasting> for OneReady {
             ),
             "correct nodes send Ready for only one value, so that liars can't get two values delivered",
             format!("{first} from {other}, {value} from {from}"),
-        ))
+        )
+        .about([other, broadcast.origin, *from, node]))
     }
 }
 
@@ -113,7 +115,8 @@ impl Monitor<Broadcasting> for NoForgery {
             format!("{did} value {value} for broadcast {broadcast}, but {origin} is not a liar and {why}"),
             expected,
             format!("value {value}"),
-        ))
+        )
+        .about(voter.copied().into_iter().chain([node, origin])))
     }
 
     /// Adds the request for the broadcast, if its origin had one.
@@ -145,7 +148,8 @@ impl Monitor<Broadcasting> for DeliveredOnce {
             format!("{node} delivered broadcast {broadcast} twice"),
             "at most one delivery of each broadcast",
             format!("value {first}, and then value {value}"),
-        ))
+        )
+        .about([node, broadcast.origin]))
     }
 }
 
@@ -185,7 +189,8 @@ impl Monitor<Broadcasting> for OneVote {
             format!("{from} sent {node} a second {} for broadcast {broadcast}", message.kind()),
             format!("a correct node sends each node at most one {} per broadcast", message.kind()),
             format!("{before:?}, and then {message:?}"),
-        ))
+        )
+        .about([*from, node, broadcast.origin]))
     }
 }
 
@@ -227,7 +232,8 @@ impl Monitor<Broadcasting> for Delivery {
                 format!("{node} never delivered broadcast {broadcast}, which {why}"),
                 format!("every correct node delivers it within {SOON_MS} ms"),
                 actual,
-            ));
+            )
+            .about([*node, broadcast.origin].into_iter().chain(delivered.first().copied())));
         }
         Ok(())
     }

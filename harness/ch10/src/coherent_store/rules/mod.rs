@@ -206,7 +206,7 @@ fn holds_only_its_shards(history: &History, node: NodeId, view: &View, last: &As
                 Some((actual, stop)) => Violation { actual, ..violation }.because(stop.event),
                 None => violation,
             };
-            return Err(history.missing(violation, node, format!("{does} {shard}")));
+            return Err(history.missing(violation.about([node]), node, format!("{does} {shard}")));
         }
     }
     let is_stray = |(key, list): &(&str, &Vec<u32>)| last.owner(shard_of(key)) != group && !list.is_empty();
@@ -216,7 +216,7 @@ fn holds_only_its_shards(history: &History, node: NodeId, view: &View, last: &As
             last.owner(shard_of(key))
         );
         return Err(history.missing(
-            Violation::of(NO_STRAY_LISTS, happened, expected, format!("{list:?}")),
+            Violation::of(NO_STRAY_LISTS, happened, expected, format!("{list:?}")).about([node]),
             node,
             format!("still holds {key}"),
         ));

@@ -54,7 +54,8 @@ impl Monitor<Serving> for Exclusive {
                     format!("{node} (in {group}) serves {shard}, while {rival} (in {other}) still serves it too"),
                     "at most one group serves a shard at a time",
                     format!("{group} and {other}"),
-                ));
+                )
+                .about([node, rival]));
             }
         }
         Ok(())
@@ -102,7 +103,8 @@ impl Monitor<Serving> for Alike {
                     "after {} in common, {node} has {own} where {other} had {theirs}",
                     plural(common_prefix as u64, "number")
                 ),
-            ));
+            )
+            .about([node, *other]));
         }
         let Some(shard) = serves.iter().zip(served.iter()).position(|(a, b)| a != b) else { return Ok(()) };
         Err(Violation::of(
@@ -110,6 +112,7 @@ impl Monitor<Serving> for Alike {
             format!("after entry {handed}, {node} and {other} disagree on whether their group serves shard {shard}"),
             "the same shards at all replicas of a group that have applied the same entries, even across restarts",
             format!("`serves` is {} at {node}, and was {} at {other}", serves[shard], served[shard]),
-        ))
+        )
+        .about([node, *other]))
     }
 }

@@ -249,7 +249,8 @@ impl Monitor<Serving> for Once {
                         format!("{node}'s response to request {id:?} differs from the first response to it"),
                         format!("{first:?} again, however often and wherever the client retries"),
                         format!("{lists:?}"),
-                    ));
+                    )
+                    .about([node]));
                 }
             }
             Fact::Shows(View { lists, .. }) => {
@@ -263,7 +264,8 @@ impl Monitor<Serving> for Once {
                             ),
                             "each transaction takes effect once, however often it is retried",
                             format!("{list:?}"),
-                        ));
+                        )
+                        .about([node]));
                     }
                 }
             }

@@ -53,6 +53,7 @@ pub fn no_needless_messages(history: &History) -> Verdict {
         "no messages between groups that have no work in common",
         format!("{} between groups since {} ms", plural(count, "message"), thousands(silent_from_ms)),
     )
+    .about([sends.from, sends.to])
     .with_remark_at_us(sends.at_us, Lane::from(sends.from), format!("has sent {to} a message")))
 }
 

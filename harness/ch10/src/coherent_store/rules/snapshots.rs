@@ -184,7 +184,7 @@ impl SmallStates {
             thousands(bookkeeping_bytes as u64),
             thousands(SPARE_BYTES as u64)
         );
-        Err(Violation::of(SMALL_STATES, happened, expected, actual).by_fine_print("States"))
+        Err(Violation::of(SMALL_STATES, happened, expected, actual).about([node]).by_fine_print("States"))
     }
 }
 
@@ -200,7 +200,8 @@ fn check_log_length(node: NodeId, view: &View) -> Verdict {
         format!("{node} has received entry {applied}, but its last snapshot is only at index {snapshot}"),
         format!("at most {MAX_ENTRIES} entries after the last snapshot, so that the earlier entries can be dropped"),
         format!("{entries} entries"),
-    ))
+    )
+    .about([node]))
 }
 
 #[cfg(test)]

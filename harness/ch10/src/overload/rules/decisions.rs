@@ -58,5 +58,8 @@ fn undecided_call(ledger: &Ledger<'_>, job: Job, record: &Record) -> Option<(u64
     let violation = earlier.iter().fold(violation, |violation, it| violation.because(it.event));
     let due_us = call.at_us + DECISION_MS * 1_000;
     let remark = format!("no decision about {job}");
-    Some((call.at_us, violation.because(call.event).with_remark_at_us(due_us, Lane::from(gate()), remark)))
+    Some((
+        call.at_us,
+        violation.about([gate()]).because(call.event).with_remark_at_us(due_us, Lane::from(gate()), remark),
+    ))
 }

@@ -48,10 +48,12 @@ const LITTLE_WASTE: &str = "Few jobs are wasted under overload";
 const IMPORTANT_SERVED: &str = "Nearly all important requests are served";
 const SHARE_SERVED: &str = "A client that asks for little has nearly all of its requests served";
 
-/// The violation that comes first in time, among those that `rule` finds in the records.
+/// The violation that comes first in time, among those that `rule` finds in the records. Its sentence has to name
+/// the job's client.
 fn earliest_violation(ledger: &Ledger<'_>, rule: impl Fn(Job, &Record) -> Option<(u64, Violation)>) -> Verdict {
-    let violations = ledger.records.iter().filter_map(|(job, record)| rule(*job, record));
-    violations.min_by_key(|(at_us, _)| *at_us).map_or(Ok(()), |(_, violation)| Err(violation))
+    let violations = ledger.records.iter().filter_map(|(job, record)| Some((job.client, rule(*job, record)?)));
+    let earliest = violations.min_by_key(|(_, (at_us, _))| *at_us);
+    earliest.map_or(Ok(()), |(client, (_, violation))| Err(violation.about([client])))
 }
 
 /// No request has two answers, and no answer has a wrong value. Nor has a `Done` for one of the course's clients. This
@@ -134,7 +136,7 @@ pub fn answers(history: &History, evidence: &mut Evidence) -> Verdict {
                 format!("a response within {PATIENCE_MS} ms, with or without a value"),
                 format!("{got}; {}; {} had {open} at {due_ms} ms", describe_calls(record), job.client),
             );
-            return Err(at_end_of_request(violation, RequestEntry { job, request, record }));
+            return Err(at_end_of_request(violation.about([job.client]), RequestEntry { job, request, record }));
         }
     }
     Ok(())

@@ -181,6 +181,7 @@ pub fn fairness(history: &History, evidence: &mut Evidence) -> Verdict {
                     let expected =
                         format!("{}, since {client} asks for at most 3/4 of its share of {share}", violation.expected);
                     Violation { expected, actual: describe_loads(ledger, period, requests, client), ..violation }
+                        .about([client])
                 })?;
             }
         }

@@ -70,7 +70,7 @@ pub fn retries(history: &History, evidence: &mut Evidence) -> Verdict {
             ),
             format!("{retries} retries; before that period it had received {saved} and retried {spent}"),
         );
-        return Err(violation.at(events[&last_us]).because(events[&first_us]));
+        return Err(violation.about([client, gate()]).at(events[&last_us]).because(events[&first_us]));
     }
     Ok(())
 }
@@ -115,6 +115,7 @@ fn calls_are_valid(ledger: &Ledger<'_>) -> Verdict {
             Violation::of(FEW_RETRIES, happened, expected, apart).at(pair[1].event).because(pair[0].event),
         ))
     })
+    .map_err(|violation| violation.about([gate()]))
 }
 
 /// The first period with too many retries, as indices of `instants`. Each instant has its requests and its retries.

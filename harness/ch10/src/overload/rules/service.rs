@@ -133,7 +133,8 @@ fn not_served(
         happened,
         format!("a value within {limit_ms} ms"),
         format!("{}; {before}", describe_calls(record)),
-    );
+    )
+    .about([job.client]);
     let end_us = record.answers.first().map_or(request.at_us + PATIENCE_MS * 1_000, |answer| answer.at_us);
     // The gate's last decision that could reach the client before the request ended. A later one can't be the cause.
     let latency_us = ledger.latency_us(job.client);

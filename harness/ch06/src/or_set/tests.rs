@@ -54,8 +54,8 @@ fn no_schedule_goes_beyond_the_limits_of_the_contract() {
     let mut added = check::<Clients<Listing>>("schedules_stay_within_the_limits", &[]);
     let mut expected_draws = 0;
     for promise in exercise(node_table(remote::nodes)).checks {
-        let Some(released) = promise.generated().into_iter().find(|runs| runs.scenario.is_none()) else { continue };
-        let draws = DRAWS_PER_RUN * released.indices.end;
+        let Some(unnamed) = promise.generated().into_iter().find(|runs| runs.scenario.is_none()) else { continue };
+        let draws = DRAWS_PER_RUN * unnamed.indices.end;
         expected_draws += draws;
         added = added.testing(promise.name).extreme(NAME, draws, |draw, usual| {
             let schedule = usual(&mut draw.random);

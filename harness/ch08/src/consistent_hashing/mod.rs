@@ -47,7 +47,6 @@ pub fn serve<P: Placement>() -> Box<dyn Service> {
 }
 
 fn made_by(make: Make) -> Exercise {
-    // The file fixes the indices of the released runs, so that their replay tokens keep naming the same runs.
     let table = value_table::with_released_runs(table(make), include_str!("released_runs.txt"));
     let exercise = Exercise::new("ch08", "consistent_hashing", value_table::checks(table));
     exercise.with_figure(move || figure::draw(make))

@@ -49,7 +49,6 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Moving>) -> Exercise {
-    // The file fixes the indices of the released runs, so that their replay tokens keep naming the same runs.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     // The contract allows only 2 or 3 groups, so the exercise is never run with five nodes.
     Exercise::from_node_table("ch08", "shard_migration", nodes, table, world::playground()).never_five()

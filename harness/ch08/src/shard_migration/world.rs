@@ -305,8 +305,8 @@ impl Workload for Moving {
 
 /// Puts off a read of one of the [`KEYS`] until the run is over, if the entries before it name [`MAX_KEYS`] other keys.
 ///
-/// The schedules of `full_shard` end with such reads. Released scenarios add triggered faults to those schedules, so
-/// they have to be drawn as they are.
+/// The schedules of `full_shard` end with such reads. Other scenarios add triggered faults to those schedules, and
+/// their tokens depend on how the schedules are drawn.
 fn put_off_surplus_reads(schedule: &mut Schedule<Moving>) {
     let mut keys = BTreeSet::new();
     for entry in &mut schedule.entries {

@@ -178,7 +178,7 @@ impl Deref for Handle {
     }
 }
 
-/// The digest in a token has this text, and released tokens have that of no settings.
+/// Tokens depend on this text: it is part of their digest.
 impl fmt::Debug for Handle {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0.as_ref().is_some_and(|it| it.has_ordered_links) { out.write_str("ordered") } else { ().fmt(out) }
@@ -235,8 +235,8 @@ impl System {
         self.search.unwrap_or_default()
     }
 
-    /// Whether the search has every mixture of the allowed disruptions. The default search keeps the states that it had
-    /// when it was released: if either crashes or late messages are allowed, it reports only runs that have one.
+    /// Whether the search has every mixture of the allowed disruptions. If only one of crashes and late messages is
+    /// allowed, the default search reports only runs that have it. Tokens depend on that.
     pub(crate) fn mixes_disruptions(&self) -> bool {
         self.search.is_some() || self.has_ordered_links
     }

@@ -146,7 +146,8 @@ fn with_runs(check: Check, system: &Handle, count: u64, ending: Ending) -> Check
     with_fitted_runs(check, system, ending, count)
 }
 
-/// Adds the runs whose numbers depend on what the nodes do. A scenario without runs is still there for its tokens.
+/// Adds the runs whose numbers depend on what the nodes do. A scenario without runs is added too, so that its
+/// tokens replay.
 ///
 /// They are extreme, because the shared scenarios draw from all usual ones, and one more would change their tokens.
 fn with_fitted_runs(check: Check, system: &Handle, ending: Ending, count: u64) -> Check {

@@ -90,7 +90,7 @@ pub fn overtaken(draw: &mut Draw, faults: Faults) -> Schedule {
 /// As [`overtaken`], after a minute without changes, in which the very first message arrives again. Finds nodes that
 /// take a very old message for a new one, or that gossip less and less while they are idle.
 pub fn overtaken_after_a_minute(draw: &mut Draw) -> Schedule {
-    // `released_runs.txt` gives this scenario the index 6, so its released run has two nodes.
+    // `released_runs.txt` gives this scenario the index 6, so that run has two nodes.
     let has_third_node = draw.index % 4 == 1;
     let nodes = if has_third_node { 3 } else { 2 };
     // The faults end 320 ms after the second change, which is exactly the contract's limit of 66,000 ms.

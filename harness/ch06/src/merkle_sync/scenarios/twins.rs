@@ -150,7 +150,7 @@ pub fn twins(kind: Kind, random: &mut Random) -> Twins {
 
 /// Twins of a random kind.
 pub fn any(random: &mut Random) -> Twins {
-    // Released runs depend on this way of drawing.
+    // Tokens depend on this way of drawing.
     let position = random.random::<u64>() % KINDS.len() as u64;
     twins(KINDS[position as usize], random)
 }

@@ -97,7 +97,7 @@ pub fn most_keys(draw: &mut Draw) -> Schedule {
     with_final_reads(other_keys, large_shard(draw), 0)
 }
 
-/// As [`most_keys`], but the schedule names more keys than the contract allows. It is kept for its replay tokens.
+/// As [`most_keys`], but the schedule names more keys than the contract allows. Tokens depend on it.
 pub fn full_shard(draw: &mut Draw) -> Schedule {
     without_faults(large_shard(draw))
 }

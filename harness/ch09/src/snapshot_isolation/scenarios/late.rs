@@ -175,7 +175,7 @@ pub enum HistoryKind {
 pub fn long_history(draw: &mut Draw, kind: HistoryKind) -> Schedule {
     let kept_of_the_sweep = draw.case(&[Keep::Nothing, Keep::First(1)]);
     let mix = Mix { transactions: 200, keys: 3, sweep_percent: 5, dying_percent: 10, ..HEALTHY };
-    // These are drawn for every kind, because the later random numbers of a released run depend on that.
+    // These are drawn for every kind, because tokens depend on the order of the draws.
     let mut mixed = TransactionsBuilder::random(&mut draw.random);
     mix.add_transactions(&mut mixed, START_MS..2_000, draw);
     let mut builder = TransactionsBuilder::with_shards(mixed.shards);

@@ -86,7 +86,7 @@ fn two_slow_requests(setup: Run, draw: &mut Draw) -> Schedule {
 /// asked for another value, or not at all. Finds nodes that believe a single sender, or skip a round of votes.
 pub fn rumours(draw: &mut Draw) -> Schedule {
     let setup = four_nodes();
-    /// Only `check --deep` gets as far as this run. Replay tokens name it, so it keeps its load.
+    /// Only `check --deep` gets as far as this run. Tokens depend on its load.
     const HEAVY_RUN: u64 = 34;
     let origin = draw.case(&[first_liar(&setup), n(1)]);
     let load = if draw.index == HEAVY_RUN { Load::Heavy } else { Load::Light };

@@ -36,7 +36,7 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 }
 
 /// The number of transfers in this run. Every twelfth run gets `None`, and the scenario chooses a number. The order of
-/// the sizes matters only because released replay tokens name runs by their index.
+/// the sizes matters only because tokens name runs by their index.
 fn transfer_count(draw: &Draw) -> Option<usize> {
     /// Successive runs go through this spread of mostly small sizes.
     const COUNTS: [usize; 11] = [2, 4, 1, 8, 70, 3, 20, 4, 8, 2, 40];

@@ -3,6 +3,7 @@
 //!
 //! This is one of the rules for a story. The diagram has a *mark* on the row of the violation.
 
+use explore::Finding;
 use sim::{EventId, Kind, Lane};
 
 use super::reading;
@@ -43,6 +44,22 @@ pub(super) fn check(story: &Story) -> AuditResult {
         Some((at_ms, _)) => Err(format!("the text mentions {at_ms} ms, and what happened then is not drawn")),
         None => Ok(()),
     }
+}
+
+/// `reworded` is the finding of the same run, with other texts in every violation.
+pub(super) fn is_the_same_in_other_words(story: &Story, reworded: Option<Finding>, width: usize) -> AuditResult {
+    let Some(Finding::Broken(violation, failure)) = reworded else {
+        return Err("in other words, the run breaks no promise".to_owned());
+    };
+    let blamed = |story: &Story| {
+        let shown = story.all_drawings().map(|it| (it.events.clone(), it.lanes.clone(), it.marked.clone()));
+        let it = story.violation;
+        (it.promise, it.fine_print, it.focus, it.because.clone(), it.nodes.clone(), Vec::from_iter(shown))
+    };
+    if blamed(story) != blamed(&Story::new(&violation, &failure, width)) {
+        return Err("in other words, it blames other nodes or events".to_owned());
+    }
+    Ok(())
 }
 
 /// A node's marked note that gives a size has to give one of the verdict. Other units are not compared: a time or a

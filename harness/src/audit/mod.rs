@@ -9,7 +9,8 @@
 //!   the author: Use `Violation::of` everywhere. Shrinking removes faults, so test the history before you choose such a
 //!   title.
 //! - `blame`: The node that the text blames has a lane and carries the mark. Every event that the text mentions is
-//!   drawn. A marked size in bytes is that of the verdict. For the author: Pass the nodes to `about`, and each
+//!   drawn. A marked size in bytes is that of the verdict. With other words, the run has the same verdict, nodes and
+//!   events. For the author: Pass the nodes to `about`, and each
 //!   earlier event to `because`. Put a remark on the first of the nodes.
 //! - `faults`: The listed faults are those that happened, as they happened, and each is drawn. "All faults are over"
 //!   stands where the last one ends. A slow link is not listed once for each receiver. For the author: Mark an event
@@ -73,7 +74,12 @@ pub(crate) fn flaws(exercise: &Exercise, check: &str, token: &Token, width: usiz
         _ => return Vec::new(),
     };
     let test = simulation::export::as_test(exercise, token, None, "");
-    let flaws = Story { title, test, ..Story::new(&violation, &failure, width) }.flaws();
+    let story = Story { title, test, ..Story::new(&violation, &failure, width) };
+    let mut flaws = story.flaws();
+    if story.title.is_some() {
+        let reworded = Violation::reworded(|| exercise.failure_of(token));
+        flaws.extend(blame::is_the_same_in_other_words(&story, reworded, width).err().map(|it| (StoryRule::Blame, it)));
+    }
     flaws.into_iter().map(|(rule, detail)| Flaw { check: check.to_owned(), rule, detail }).collect()
 }
 

@@ -139,7 +139,7 @@ impl<X: Workload> History<X> {
         let violation = last.explained(violation, &self.seen(self.facts.len()));
         Err(match since {
             Some(observed) => {
-                let blamed = last.blamed().or(violation.blamed()).unwrap_or(observed.node);
+                let blamed = last.blamed().or(violation.blamed(self.run.nodes)).unwrap_or(observed.node);
                 self.missing(violation, blamed, "time is up").because(observed.event)
             }
             None => violation,

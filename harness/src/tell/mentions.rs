@@ -20,8 +20,10 @@ impl Mentions {
         let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));
         let times_ms = trace.given_at_ms.iter().filter(|_| entries.len() <= FEW_STEPS);
         let given = times_ms.filter_map(|at_ms| events_at(*at_ms, &[], trace, last)).map(|events| events[0]).collect();
+        // Wrong code may invent a node.
+        let nodes = trace.inspection.nodes;
         let lanes = violation.nodes.iter().map(|node| Lane::from(*node));
-        let nodes = lanes.filter(|lane| usize::from(lane.0) < trace.lanes.len()).collect();
+        let nodes = lanes.filter(|lane| usize::from(lane.0) < nodes).collect();
         Mentions { events: earlier_events(violation, trace), nodes, given }
     }
 }

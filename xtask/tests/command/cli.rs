@@ -407,7 +407,7 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
         let stem = format!(".faultlines/stories/flaky_rpc/{}", check.name);
         assert_eq!(check.page.as_ref(), Some(&format!("{stem}.html")));
         let page = checkout.read(&format!("{stem}.html"));
-        assert!(page.contains(&format!("<title>{}</title>", report::text::sentence(&check.name))), "{page}");
+        assert!(page.contains(&format!("<title>{}</title>", title_of(&check.name))), "{page}");
         assert!(page.contains(check.replay.as_ref().expect("a story can be replayed")), "{page}");
         let lines = checkout.read(&format!("{stem}.jsonl"));
         let is_event = |line: &str| {

@@ -36,7 +36,7 @@ use world::{Callers, proxy};
 /// The exercise, with `R` as the reader.
 pub fn exercise<R: Reader>() -> Exercise {
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "chatty_reads", world_with::<R>(), table).with_typed_violations()
+    Exercise::from_table("ch01", "chatty_reads", world_with::<R>(), table)
 }
 
 /// The exercise, with the reader in a process of its own.

@@ -40,7 +40,7 @@ use world::{Cloud, proxy};
 pub fn exercise<P: QueryPlanner>() -> Exercise {
     let make: world::Constructor = |regions, catalog| Arc::new(P::new(regions, catalog));
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "egress_bill", Cloud { make }, table).with_typed_violations()
+    Exercise::from_table("ch01", "egress_bill", Cloud { make }, table)
 }
 
 /// The exercise, with the planner in a process of its own.

@@ -87,5 +87,5 @@ fn table(world: Internet) -> Exercise {
             .random("two_faults", runs(150), scenarios::two_faults)
             .random("impostor_among_servers", runs(40), scenarios::impostor_among_servers),
     ];
-    Exercise::from_table("ch01", "fallacies", world, promises).with_typed_violations()
+    Exercise::from_table("ch01", "fallacies", world, promises)
 }

@@ -34,7 +34,7 @@ use world::{Bank, proxy};
 /// The exercise, with `C` as the client.
 pub fn exercise<C: RpcClient>() -> Exercise {
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "flaky_rpc", world_with::<C>(), table).with_typed_violations()
+    Exercise::from_table("ch01", "flaky_rpc", world_with::<C>(), table)
 }
 
 /// The exercise, with the client in a process of its own.

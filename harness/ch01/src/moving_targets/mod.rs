@@ -37,7 +37,7 @@ use world::{Fleet, proxy};
 /// The exercise, with `B` as the load balancer.
 pub fn exercise<B: LoadBalancer>() -> Exercise {
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "moving_targets", world_with::<B>(), table).with_typed_violations()
+    Exercise::from_table("ch01", "moving_targets", world_with::<B>(), table)
 }
 
 /// The exercise, with the load balancer in a process of its own.

@@ -36,7 +36,7 @@ pub fn exercise<S: TelemetrySender, R: TelemetryReceiver>() -> Exercise {
         receiver: |link, frame_bytes| Box::new(R::new(link, frame_bytes)),
     };
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "thin_pipe", Pipe { ends }, table).with_typed_violations()
+    Exercise::from_table("ch01", "thin_pipe", Pipe { ends }, table)
 }
 
 /// The exercise, with the two ends in a process of their own.

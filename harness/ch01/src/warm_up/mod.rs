@@ -50,5 +50,5 @@ fn table(call: Call) -> Exercise {
             .random("losses", runs(12), scenarios::losses)
             .scripted("down", runs(1), scenarios::down),
     ];
-    Exercise::from_table("ch01", "warm_up", Network { call }, promises).with_typed_violations()
+    Exercise::from_table("ch01", "warm_up", Network { call }, promises)
 }

@@ -40,7 +40,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Timekeeping>) -> Exercise {
-    Exercise::from_node_table("ch02", "clock_sync", nodes, table(), world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch02", "clock_sync", nodes, table(), world::playground())
 }
 
 // The promises that are named in more than one place.

@@ -64,7 +64,7 @@ const LONGEST_REST_MS: u64 = 115_000;
 fn assemble(nodes: Nodes<Hybrid>) -> Exercise {
     // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_node_table("ch02", "hybrid_clock", nodes, table, world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch02", "hybrid_clock", nodes, table, world::playground())
 }
 
 /// The checks of this exercise. [`harness::exercise::table`] explains how to read them.

@@ -62,7 +62,7 @@ pub mod schedule {
 fn assemble(nodes: Nodes<Banking>) -> Exercise {
     // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
-    Exercise::from_node_table("ch02", "snapshot", nodes, table, world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch02", "snapshot", nodes, table, world::playground())
 }
 
 /// The checks of this exercise. [`harness::exercise::table`] explains how to read them.

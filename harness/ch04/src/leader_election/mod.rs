@@ -37,7 +37,7 @@ harness::node_exercise! {
 pub mod schedule {}
 
 fn assemble(nodes: Nodes<Electing>) -> Exercise {
-    Exercise::from_node_table("ch04", "leader_election", nodes, table(), world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch04", "leader_election", nodes, table(), world::playground())
 }
 
 // The promises that are named in more than one place.

@@ -60,7 +60,7 @@ pub mod schedule {
 fn assemble(nodes: Nodes<Listing>) -> Exercise {
     // The file fixes the indices of the runs, because replay tokens depend on them.
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
-    Exercise::from_node_table("ch04", "swim_membership", nodes, table, world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch04", "swim_membership", nodes, table, world::playground())
 }
 
 /// Every check, with its rule, the evidence that it needs, its scenarios and its searches.

@@ -52,7 +52,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Recovering>) -> Exercise {
-    Exercise::from_node_table("ch05", "lost_disk", nodes, table(nodes), world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch05", "lost_disk", nodes, table(nodes), world::playground())
 }
 
 // The promises that are named in more than one place.

@@ -50,7 +50,7 @@ pub mod schedule {
 
 fn assemble(nodes: Nodes<Replicating>) -> Exercise {
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
-    Exercise::from_node_table("ch05", "primary_backup", nodes, table, world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch05", "primary_backup", nodes, table, world::playground())
 }
 
 // The promises that are named in more than one place.

@@ -180,10 +180,6 @@ impl<X: Replicated> Monitor<X> for AnswersAlone {
     fn settled(&self) -> Verdict {
         self.unanswered.keys().try_for_each(|node| self.is_answered(*node))
     }
-
-    fn blamed(&self) -> Option<NodeId> {
-        self.unanswered.keys().next().copied()
-    }
 }
 
 /// Idle nodes send little.

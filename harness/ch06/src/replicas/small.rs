@@ -163,13 +163,4 @@ impl<X: Replicated, Rule: ValueRule<X>> Monitor<X> for Values<X::Change, X::Valu
             Ok(()) => violation,
         }
     }
-
-    fn blamed(&self) -> Option<NodeId> {
-        // The monitor knows no events, so each read gets the index of its node, and the marked read names the node.
-        let violation = self.in_the_end::<X>(|node| EventId(node.index() as u32)).err()?;
-        // A disagreement marks the second of two reads, but its sentence begins with the node of the first.
-        let first_read = violation.because.first().copied().filter(|_| violation.promise == Some(AGREE));
-        let wrong_read = first_read.or(violation.focus)?;
-        Some(NodeId::new(wrong_read.0 as usize))
-    }
 }

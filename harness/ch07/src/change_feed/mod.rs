@@ -48,7 +48,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Watching>) -> Exercise {
-    Exercise::from_node_table("ch07", "change_feed", nodes, table(nodes), world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch07", "change_feed", nodes, table(nodes), world::playground())
 }
 
 // The promises that are named in more than one place.

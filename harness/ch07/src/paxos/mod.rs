@@ -59,7 +59,7 @@ pub mod schedule {
 
 fn assemble(nodes: Nodes<Deciding>) -> Exercise {
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
-    Exercise::from_node_table("ch07", "paxos", nodes, table, world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch07", "paxos", nodes, table, world::playground())
 }
 
 // The promises that are named in more than one place: in the table, or by a rule as the title of a failure.

@@ -59,7 +59,7 @@ fn last_call<S: SnapshotIsolation>(node: &Pair<Coordinators, Shard<S>>) -> Optio
 
 fn assemble(nodes: Nodes<Store>) -> Exercise {
     let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
-    Exercise::from_node_table("ch09", "snapshot_isolation", nodes, table, world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch09", "snapshot_isolation", nodes, table, world::playground())
 }
 
 /// The checks of this exercise.

@@ -54,7 +54,6 @@ fn nodes<L: ByteLog, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<S
 
 fn assemble(nodes: Nodes<Serving>) -> Exercise {
     Exercise::from_node_table("ch10", "own_store", nodes, table(), world::playground())
-        .with_typed_violations()
         .with_store(world::redis::STORE)
 }
 

@@ -1,5 +1,6 @@
 //! The test of one promise, and the result of running one of its schedules.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
@@ -206,6 +207,10 @@ pub struct Violation {
     pub names_a_layer: bool,
 }
 
+thread_local! {
+    static IS_REWORDED: Cell<bool> = const { Cell::new(false) };
+}
+
 /// Whether a promise was kept, and otherwise how it was broken.
 pub type Verdict = Result<(), Violation>;
 
@@ -253,9 +258,9 @@ impl Violation {
         Violation { expected: format!("{} (fine print: {title})", self.expected), fine_print: Some(title), ..self }
     }
 
-    /// The node that the violation blames, if it [names](Violation::about) any.
-    pub fn blamed(&self) -> Option<NodeId> {
-        self.nodes.first().copied()
+    /// The node that the violation blames, if it [names](Violation::about) any of so many. Wrong code may invent others.
+    pub fn blamed(&self, nodes: usize) -> Option<NodeId> {
+        self.nodes.iter().copied().find(|node| node.index() < nodes)
     }
 
     /// Says that the violation is one of the promise with this name, whichever check has found it. That becomes the
@@ -279,12 +284,17 @@ impl Violation {
 
     /// A violation whose title is left to the caller, or else to the promise that is being judged.
     pub fn new(happened: impl Into<String>, expected: impl Into<String>, actual: impl Into<String>) -> Self {
-        Violation {
-            happened: happened.into(),
-            expected: expected.into(),
-            actual: actual.into(),
-            ..Violation::default()
-        }
+        let worded = |text: String| if IS_REWORDED.get() { text.chars().rev().collect() } else { text };
+        let [happened, expected, actual] = [happened.into(), expected.into(), actual.into()].map(worded);
+        Violation { happened, expected, actual, ..Violation::default() }
+    }
+
+    /// Does `work` with the texts of all new violations written backwards. That shows whether anything depends on them.
+    pub fn reworded<T>(work: impl FnOnce() -> T) -> T {
+        IS_REWORDED.set(true);
+        let result = work();
+        IS_REWORDED.set(false);
+        result
     }
 
     /// Adds a drawing of what clients did. `draw` is given the maximum number of columns.

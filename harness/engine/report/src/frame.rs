@@ -82,8 +82,7 @@ impl Frame {
     }
 }
 
-/// A frame that a grading process sends only if its watcher has asked for that kind. Unlike [`Frame`], this type can
-/// get more variants without breaking a program that matches on it.
+/// A frame that a grading process sends only if its watcher has asked for that kind.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]

@@ -243,7 +243,7 @@ fn replay_with_oracle<O: Oracle>(replayer: &mut Replayer<'_>, moves: &[Move]) ->
 /// Marks the last event of the blamed nodes, or else the last of all, and keeps the last event of each of the others.
 fn at_the_blamed(violation: Violation, mut blamed: Vec<u8>, trace: &Trace) -> Violation {
     if blamed.is_empty() {
-        blamed.extend(violation.blamed().map(|node| node.index() as u8));
+        blamed.extend(violation.blamed(trace.lanes.len()).map(|node| node.index() as u8));
     }
     let last_of = |node| trace.events.iter().rposition(|event| event.lane == lane(node));
     let mut events: Vec<_> = blamed.into_iter().filter_map(last_of).map(|index| EventId(index as u32)).collect();

@@ -204,7 +204,7 @@ impl Replayer<'_> {
             // An endless run is no node's missed deadline, whatever the rule is waiting for.
             let is_overdue = violation.promise != Some(BOUNDED_WORK);
             let blamed = if is_overdue { self.model.blamed(self.rule_state) } else { None };
-            let blamed = blamed.or(violation.blamed()).map_or(Lane::WORLD, Lane::from);
+            let blamed = blamed.or(violation.blamed(self.nodes.len())).map_or(Lane::WORLD, Lane::from);
             let remark = self.record.trace.insert_missed_deadline(by_us, blamed, "time is up");
             self.record.violation = Some(violation.at(remark).with_remark_at_us(by_us, blamed, "time is up"));
         }

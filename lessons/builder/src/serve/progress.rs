@@ -7,7 +7,6 @@ use std::path::PathBuf;
 
 use maud::{Markup, html};
 use report::UNDECIDED;
-use report::text::sentence;
 use report::{CheckStatus, ExerciseStatus};
 use xtask::Context;
 use xtask::course::progress::{Entry, Progress, Sources, Verdict};
@@ -260,7 +259,7 @@ impl<'c> ProgressView<'c> {
                     @for check in checks {
                         @let verdict = entry.promises.get(&check.name);
                         @let is_old = is_mixed && verdict.is_some_and(|verdict| verdict.source != source);
-                        (self.promise(id, &check.name, verdict, is_old))
+                        (self.promise(id, check, verdict, is_old))
                     }
                 }
             }
@@ -304,7 +303,8 @@ impl<'c> ProgressView<'c> {
         }
     }
 
-    fn promise(&self, id: &str, name: &str, verdict: Option<&Verdict>, is_old: bool) -> Markup {
+    fn promise(&self, id: &str, check: &Check, verdict: Option<&Verdict>, is_old: bool) -> Markup {
+        let name = &check.name;
         let Badge(class, sign, words) = promise_badge(verdict);
         let failure =
             verdict.filter(|verdict| !matches!(verdict.status, CheckStatus::Holds | CheckStatus::NotImplemented));
@@ -315,7 +315,7 @@ impl<'c> ProgressView<'c> {
             li {
                 span class=(class) aria-hidden="true" { (sign) }
                 div {
-                    (sentence(name))
+                    (check.title())
                     @if verdict.is_some() { " " small class=(class) { (words) @if is_old { ", in an earlier version of your file" } } }
                     @if let Some(failure) = failure {
                         (what_happened(failure))

@@ -112,7 +112,7 @@ fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survi
         click_through(&browser, &puzzle.steps);
         browser.sees("#moments", "✓ Solved");
         browser.click(".checker > summary");
-        browser.sees(".checker", &report::text::sentence(&puzzle.breaks));
+        browser.sees(".checker", &site.context.course.exercise(id).unwrap().1.title_of(&puzzle.breaks));
         press_button(&browser, "compare");
         browser.sees("#moments", "It keeps its promises.");
         assert_eq!(browser.count("#violation .bad"), 0, "{id}");

@@ -27,7 +27,7 @@ pub mod schedule {
 }
 
 fn assemble(nodes: Nodes<Counting>) -> Exercise {
-    Exercise::from_node_table("ch00", "my_exercise", nodes, table(), world::playground()).with_typed_violations()
+    Exercise::from_node_table("ch00", "my_exercise", nodes, table(), world::playground())
 }
 
 /// Every check, with its rule, the evidence that it needs, and its scenarios.

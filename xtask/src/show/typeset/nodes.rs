@@ -6,9 +6,9 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use report::text::sentence;
 
 use super::medium::{Medium, numbered};
+use crate::course::Exercise;
 use crate::course::lesson_plays::{self, LessonPlays, Puzzle};
 use crate::course::lessons::NodeCode;
 use crate::course::timeline::Timeline;
@@ -70,10 +70,11 @@ pub(super) fn marked<'a>(Place { medium, root, .. }: Place<'_>, line: &'a str) -
 }
 
 /// The puzzles of an exercise. In the book, its nodes are there to play with even if it has none.
-pub(super) fn puzzles(place @ Place { medium, root, .. }: Place<'_>, id: &str) -> Result<String, String> {
+pub(super) fn puzzles(place @ Place { medium, root, .. }: Place<'_>, exercise: &Exercise) -> Result<String, String> {
+    let id = &exercise.id;
     let mut list = String::new();
     for Puzzle { title, mutant, start, bug, breaks, .. } in LessonPlays::load(root, id)?.puzzles {
-        let _ = write!(list, "- **{title}.** {bug} Break by hand: *{}*.", sentence(&breaks));
+        let _ = write!(list, "- **{title}.** {bug} Break by hand: *{}*.", exercise.title_of(&breaks));
         // A copy for students has no mutants.
         if root.join("solutions").is_dir() {
             let target = start.as_deref().unwrap_or(id);

@@ -352,10 +352,6 @@ impl<const LEVEL: u8> Monitor<Editing> for TextRules<LEVEL> {
     fn explain(violation: Violation, history: &[Seen<'_, Editing>]) -> Violation {
         explain(Self::among(0).0, violation, history)
     }
-
-    fn blamed(&self) -> Option<NodeId> {
-        self.0.editors.keys().next().copied()
-    }
 }
 
 /// Adds the earlier texts that a violation contradicts.

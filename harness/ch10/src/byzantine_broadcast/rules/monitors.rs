@@ -238,10 +238,6 @@ impl Monitor<Broadcasting> for Delivery {
         Ok(())
     }
 
-    fn blamed(&self) -> Option<NodeId> {
-        self.due.values().find_map(|delivered| self.correct.difference(delivered).next().copied())
-    }
-
     /// Adds the delivery, or else the request, that has made the missing delivery due.
     fn explained(&self, violation: Violation, history: &[Seen<'_, Broadcasting>]) -> Violation {
         let mut rule = self.clone();

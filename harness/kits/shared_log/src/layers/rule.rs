@@ -124,17 +124,17 @@ pub fn explain_stop<W: Workload>(
     }
     let happened = format!("in the log ({LOG_FILE}) or in the store ({store_file}): {}", stop.happened);
     let actual = format!("{}; the run was stopped too early to tell which layer is at fault", stop.actual);
-    Violation { happened, actual, ..stop }
+    Violation { happened, actual, names_a_layer: true, ..stop }
 }
 
 fn blame_log(violation: Violation) -> Violation {
-    Violation { happened: format!("in the log ({LOG_FILE}): {}", violation.happened), ..violation }
+    Violation { happened: format!("in the log ({LOG_FILE}): {}", violation.happened), names_a_layer: true, ..violation }
 }
 
 /// The store's rules name promises of its own exercise, which this one does not have. So `title` replaces theirs.
 fn blame_store<W: LayeredWorkload>(title: &'static str, violation: Violation) -> Violation {
     let happened = format!("in the store ({}): {}", W::STORE_FILE, violation.happened);
-    Violation { happened, promise: Some(title), ..violation }
+    Violation { happened, promise: Some(title), names_a_layer: true, ..violation }
 }
 
 /// Counting each layer's messages would not settle the blame: a store that proposes too much makes a correct log send
@@ -145,7 +145,8 @@ fn blame_both_layers(store_file: &str, too_many_messages: Violation) -> Violatio
         "{} from both layers; either may be at fault, because the store's proposals make the log send messages",
         too_many_messages.actual
     );
-    Violation { happened, actual, promise: Some("The layers stay within the message limit"), ..too_many_messages }
+    let promise = Some("The layers stay within the message limit");
+    Violation { happened, actual, promise, names_a_layer: true, ..too_many_messages }
 }
 
 /// The members of each group, and the views of their log.

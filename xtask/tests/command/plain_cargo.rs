@@ -13,7 +13,7 @@ const LAMPORT_CLOCK: &str = "exercises/ch02-time-and-clocks/src/lamport_clock.rs
 /// A released program, with statements at the beginning of a function.
 fn released(path: &str, function: &str, statements: &str) -> String {
     let text =
-        fs::read_to_string(testkit::root().join("xtask/tests/released/6fc8994c").join(path)).expect("it is recorded");
+        fs::read_to_string(testkit::root().join("xtask/tests/released/programs").join(path)).expect("it is recorded");
     let (before, rest) = text.split_at(text.find(function).expect("the contract demands this function"));
     before.to_owned() + &rest.replacen('{', &format!("{{ {statements}"), 1)
 }

@@ -244,7 +244,7 @@ fn what_was_answered_outlives_the_cluster_and_no_node_does() {
 }
 
 fn a_store_goes_on_from_the_files_of_a_release() {
-    for files in recorded::all("run/replicated_kv") {
+    for files in recorded::all("node-files", "replicated_kv") {
         let folder = tempfile::tempdir().unwrap();
         recorded::copy(&files, folder.path());
         let mut cluster = Cluster::start("solution", folder.path(), None);
@@ -374,7 +374,7 @@ fn the_console_goes_on_with_new_ids_or_refuses_to_begin() {
 /// The nodes of a released clock stand in for those of Paxos, which ignore what they have stored.
 fn the_console_skips_the_ids_that_a_release_may_have_used() {
     let folder = tempfile::tempdir().unwrap();
-    recorded::copy(&recorded::path("6fc8994c/run/lamport_clock"), folder.path());
+    recorded::copy(&recorded::path("node-files/6fc8994c/lamport_clock"), folder.path());
     assert_eq!([proposed_value(folder.path()), proposed_value(folder.path())], [10_001, 10_002]);
 }
 
@@ -402,7 +402,7 @@ fn delays_reorder_messages_unless_the_links_are_ordered() {
 /// The files of a release have no reservations, so nothing says which request numbers n1 has used.
 fn a_damaged_journal_is_refused_and_the_advice_keeps_the_data() {
     let folder = tempfile::tempdir().unwrap();
-    recorded::copy(&recorded::path("6fc8994c/run/replicated_kv"), folder.path());
+    recorded::copy(&recorded::path("node-files/6fc8994c/replicated_kv"), folder.path());
     let journal = folder.path().join("nodes/n1/disk");
     let mut damaged = std::fs::read(&journal).unwrap();
     *damaged.last_mut().unwrap() ^= 1;

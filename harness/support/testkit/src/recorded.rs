@@ -1,5 +1,5 @@
-//! Reads the files that earlier releases of the course wrote, for tests of backward compatibility. Each release has a
-//! folder named after its commit. `xtask/tests/released/README.md` says what each file is.
+//! Reads the files that earlier releases of the course wrote, for tests of backward compatibility. Each format has a
+//! folder, with a subfolder for each release if several are recorded. `xtask/tests/released/README.md` lists them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,28 +7,32 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-/// A file or folder of the recordings, such as `6fc8994c/progress.json`.
+/// A file or folder of the recordings, such as `handouts/handout.json`.
 pub fn path(name: &str) -> PathBuf {
     crate::root().join("xtask/tests/released").join(name)
 }
 
-/// The file or folder of this name, of each release that has one.
-pub fn all(name: &str) -> Vec<PathBuf> {
-    let releases = fs::read_dir(path("")).expect("it is a folder").flatten();
-    let mut found: Vec<_> = releases.map(|release| release.path().join(name)).filter(|path| path.exists()).collect();
-    assert!(!found.is_empty(), "no release has {name}");
+/// What a folder of the recordings holds, sorted by name. Panics if it is empty.
+pub fn entries(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+    let mut found = Vec::from_iter(entries.flatten().map(|entry| entry.path()));
+    assert!(!found.is_empty(), "{} is empty", folder.display());
     found.sort();
     found
 }
 
-/// A file or folder of the release that is recorded in `folder`. A release has no copy of what 6fc8994c holds already.
-pub fn of_release(folder: &Path, name: &str) -> PathBuf {
-    Some(folder.join(name)).filter(|own| own.exists()).unwrap_or_else(|| path("6fc8994c").join(name))
+/// Each file or folder of this name, in the folder of `format` or in one of its subfolders. Panics if there is none.
+pub fn all(format: &str, name: &str) -> Vec<PathBuf> {
+    let folders = [path(format)].into_iter().chain(entries(&path(format)));
+    let found = Vec::from_iter(folders.map(|folder| folder.join(name)).filter(|path| path.exists()));
+    assert!(!found.is_empty(), "{format} has no {name}");
+    found
 }
 
-/// The same, of the release that has `file`.
-pub fn beside(file: &Path, name: &str) -> PathBuf {
-    of_release(file.parent().expect("it is in the folder of a release"), name)
+/// The program that a recorded `file` calls `name`: its release's own version, or else the shared one.
+pub fn program(file: &Path, name: &str) -> PathBuf {
+    let own = path("programs").join(commit_of(file)).join(name);
+    if own.exists() { own } else { path("programs").join(name) }
 }
 
 /// The first digits of the commit of the release in whose folder `file` is.
@@ -114,7 +118,7 @@ pub fn links() -> Vec<Link> {
         let moves = moves.parse().expect("it is a number");
         Link { address: address.to_owned(), moves, broken: broken.first().map(ToString::to_string) }
     };
-    all("links.txt").iter().map(|file| text(file)).collect::<String>().lines().map(link).collect()
+    all("links", "links.txt").iter().map(|file| text(file)).collect::<String>().lines().map(link).collect()
 }
 
 /// The exercise and the name of each puzzle that a recorded `storage.json` has as solved.

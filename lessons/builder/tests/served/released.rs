@@ -15,7 +15,7 @@ fn the_stored_help_is_what_book_prints() {
 #[test]
 fn every_released_page_is_served_with_its_anchors() {
     let book = Served::start(Command::new(env!("CARGO_BIN_EXE_book")));
-    for file in ["pages.txt", "boxes.txt"].into_iter().flat_map(recorded::all) {
+    for file in ["pages.txt", "boxes.txt"].into_iter().flat_map(|name| recorded::all("pages", name)) {
         for line in recorded::text(&file).lines().chain(["/"]) {
             let mut words = line.split(" #");
             let page = words.next().expect("a line begins with its page");
@@ -35,7 +35,7 @@ fn plays(id: &str) -> LessonPlays {
 
 #[test]
 fn puzzles_keep_the_names_by_which_a_browser_knows_them_as_solved() {
-    for file in recorded::all("storage.json") {
+    for file in recorded::all("puzzles", "storage.json") {
         for (id, name) in recorded::solved_puzzles(&recorded::json(&file)) {
             assert!(plays(id).puzzles.iter().any(|puzzle| puzzle.name == name), "the puzzle `{id}/{name}` is gone");
         }
@@ -45,7 +45,7 @@ fn puzzles_keep_the_names_by_which_a_browser_knows_them_as_solved() {
 #[test]
 fn a_released_file_of_solved_puzzles_is_read_and_loses_none_when_another_is_solved() {
     const FILE: &str = ".faultlines/puzzles.json";
-    for file in recorded::all("puzzles.json") {
+    for file in recorded::all("puzzles", "puzzles.json") {
         let checkout = SmallCourse::new();
         checkout.write(FILE, recorded::text(&file));
         let book = checkout.serve();

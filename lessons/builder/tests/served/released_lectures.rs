@@ -32,7 +32,7 @@ fn add_plans(course: &Scratch, list: &Path) {
     let Ok(git) = released::find(testkit::root(), &commit) else { testkit::skip_for_lack_of_history() };
     let released = version::of_commit(git, &commit).expect("git can read it");
     let released = released.iter().filter_map(|(path, file)| Some((path.strip_prefix(&format!("{PLANS}/"))?, file)));
-    let folder = list.with_file_name("lectures");
+    let folder = list.with_file_name("plans");
     let own =
         if folder.exists() { version::of_folder(&folder, |_| true).expect("our own folder") } else { Version::new() };
     let own = own.iter().map(|(name, file)| (name.as_str(), file));
@@ -50,7 +50,7 @@ fn a_released_plan_gives_the_same_kinds_of_slides_and_loses_no_word() {
     for (path, file) in version::of_folder(testkit::root(), |path| path != "xtask").expect("our own folder") {
         course.write(path, file.bytes);
     }
-    let lists = recorded::all("lectures.txt");
+    let lists = recorded::all("lectures", "lectures.txt");
     lists.iter().for_each(|list| add_plans(&course, list));
     let problems = book::build::build(&course.path("lessons"), Some(course.path("built")));
     assert_eq!(Vec::from_iter(problems.iter().map(ToString::to_string)), [""; 0]);

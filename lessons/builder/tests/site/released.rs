@@ -31,7 +31,7 @@ fn puzzles_that_were_solved_in_a_released_site_show_as_solved() {
         browser.finds("nav button");
     };
     let is_solved = |name: &str| browser.text(&format!("nav [data-key=puzzle-{name}]")).contains("✓ solved");
-    for file in recorded::all("storage.json") {
+    for file in recorded::all("puzzles", "storage.json") {
         let storage = recorded::json(&file);
         let solved = recorded::solved_puzzles(&storage);
         let (id, name) = solved[0];

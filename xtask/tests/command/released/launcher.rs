@@ -10,7 +10,7 @@ use testkit::Ran;
 use xtask::course::version::File;
 use xtask::system::git::Git;
 
-use super::history::{Release, assert_lineage_goes_on, next_version, read, releases};
+use super::handouts::{Release, assert_lineage_goes_on, next_version, read, releases};
 use crate::checkout::{Checkout, mirror, temporary};
 
 const MANIFEST: &str = "xtask/launcher/Cargo.toml";

@@ -1,20 +1,22 @@
 //! What was released goes on working. `xtask/tests/released/README.md` says what is recorded, and how.
 
+mod check_json;
+mod choices;
 mod corrections;
+mod course_files;
 mod documented;
-mod history;
-mod instructor;
+mod handouts;
 #[cfg(unix)]
 mod launcher;
 mod names;
-mod own_tests;
+mod node_files;
+mod plays;
+mod printed_tests;
+mod progress;
 mod projects;
 mod questions;
-mod store_on_raft;
-mod stored;
 mod tokens;
 
-use std::fs;
 use std::path::Path;
 
 use testkit::recorded;
@@ -32,10 +34,12 @@ impl Checkout {
         self.write(&format!("exercises/{}/src/{id}.rs", chapter.dir), recorded::text(program));
     }
 
-    /// With the programs in this recorded folder as the learner's.
-    fn with_work(folder: &Path) -> Checkout {
+    /// With the learner's work that a recorded `file` was made with: the shared programs, and its release's own on top.
+    fn with_work(file: &Path) -> Checkout {
         let checkout = Checkout::fresh();
-        fs::read_dir(folder).expect("it is recorded").flatten().for_each(|file| checkout.hand_in(&file.path()));
+        for folder in [recorded::path("programs/work"), recorded::program(file, "work")] {
+            recorded::entries(&folder).iter().for_each(|program| checkout.hand_in(program));
+        }
         checkout
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use serde::Deserialize;
 use testkit::{Ran, recorded};
@@ -49,12 +49,11 @@ struct Play {
 /// Puts the projects of all releases into the checkout.
 fn add_projects(checkout: &Checkout) -> Vec<Project> {
     let mut all = Vec::new();
-    for list in recorded::all("projects.toml") {
+    for list in recorded::all("projects", "projects.toml") {
         let projects: Projects = toml::from_str(&corrected_text(&list)).expect("it is well-formed");
         for project in projects.project {
-            let inside = Path::new("projects").join(&project.name);
-            let folder = checkout.root.join(&inside);
-            recorded::copy(&list.with_file_name(inside), &folder);
+            let folder = checkout.root.join("projects").join(&project.name);
+            recorded::copy(&list.with_file_name(&project.name), &folder);
             // Under its own name, the recorded manifest would be taken for that of a crate of the course.
             fs::rename(folder.join("Cargo.toml.txt"), folder.join("Cargo.toml")).expect("the copy is ours");
             all.push(project);

@@ -1,6 +1,5 @@
 //! The questions that an instructor has written. Those of a release stand for them too.
 
-use std::fs;
 use std::path::Path;
 
 use serde::Deserialize;
@@ -63,9 +62,9 @@ fn assert_is_asked_whole(checkout: &Checkout, file: &Path, text: &str) {
 #[ignore = "push tier: copies the course"]
 fn an_instructors_question_keeps_its_choices_its_answer_and_its_example() {
     let checkout = Checkout::fresh();
-    for folder in recorded::all("questions") {
-        for file in fs::read_dir(folder).expect("it is recorded").flatten() {
-            assert_is_asked_whole(&checkout, &file.path(), &recorded::text(&file.path()));
+    for folder in recorded::entries(&recorded::path("questions")) {
+        for file in recorded::entries(&folder) {
+            assert_is_asked_whole(&checkout, &file, &recorded::text(&file));
         }
     }
 }
@@ -74,8 +73,8 @@ fn an_instructors_question_keeps_its_choices_its_answer_and_its_example() {
 #[ignore = "push tier: copies the course"]
 fn the_questions_of_a_release_are_asked_as_if_they_were_an_instructors() {
     let checkout = Checkout::fresh();
-    for folder in recorded::all("questions") {
-        let commit = recorded::commit_of(&folder);
+    for folder in recorded::entries(&recorded::path("questions")) {
+        let commit = folder.file_name().expect("it is named after a commit").to_string_lossy();
         let Ok(git) = released::find(testkit::root(), &commit) else { testkit::skip_for_lack_of_history() };
         let mut files = version::of_commit(git, &commit).expect("git can read it");
         files.retain(|path, _| path.starts_with(FOLDER));

@@ -78,12 +78,12 @@ fn without_digest(token: &str) -> Vec<&str> {
 fn a_token_of_each_form_shows_its_run() {
     let checkout = Checkout::fresh();
     let stories = checkout.root.join(".faultlines/stories");
-    for file in recorded::all("tokens.toml") {
+    for file in recorded::all("tokens", "tokens.toml") {
         let tokens: Tokens = toml::from_str(&corrected_text(&file)).expect("it is well-formed");
         for Replay { form, program, layer, token, events: released, numbers: values } in tokens.replay {
             assert!(!released.is_empty() || !values.is_empty(), "{form}: nothing is recorded");
             for program in layer.iter().chain([&program]) {
-                checkout.hand_in(&recorded::beside(&file, program));
+                checkout.hand_in(&recorded::program(&file, program));
             }
             fs::remove_dir_all(&stories).ok();
             // A short run has numbers of its own.
@@ -108,8 +108,8 @@ fn a_token_of_each_form_shows_its_run() {
 #[ignore = "push tier: compiles a copy of the course"]
 fn a_token_whose_run_is_gone_shows_the_failure_that_its_check_finds() {
     let checkout = Checkout::fresh();
-    checkout.hand_in(&recorded::path("c841401/wrong/lamport_clock.no_tick.rs"));
-    let token = recorded::text(&recorded::path("c841401/token.txt"));
+    checkout.hand_in(&recorded::path("programs/c841401/wrong/lamport_clock.no_tick.rs"));
+    let token = recorded::text(&recorded::path("tokens/c841401/token.txt"));
     let said = checkout.run(&["replay", &token]).exits(1).stdout;
     assert!(said.starts_with(report::OLD_TOKEN) && said.contains(" steps are needed"), "{said}");
     let mended = checkout.run(&["replay", &token, "--solutions"]).exits(0).stdout;

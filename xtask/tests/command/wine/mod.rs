@@ -104,7 +104,7 @@ impl OnLinux {
 }
 
 fn wrong_clock() -> String {
-    read(testkit::root(), "xtask/tests/released/6fc8994c/wrong/lamport_clock.no_tick.rs")
+    read(testkit::root(), "xtask/tests/released/programs/wrong/lamport_clock.no_tick.rs")
 }
 
 fn first_token(ran: &Ran) -> String {

@@ -36,20 +36,28 @@ fn marks(report: &Value) -> Vec<&Value> {
     report["submissions"].as_array().expect("a list").iter().map(|one| one.get("marks").expect("marks")).collect()
 }
 
+/// The times, extensions and addresses that an export or a worksheet has given, and that the results keep without it.
+fn origins(report: &Value) -> Vec<[Option<&Value>; 5]> {
+    let submissions = report["submissions"].as_array().expect("a list").iter();
+    let fields = ["/handed_in", "/due", "/extended_to", "/late", "/students/0/email"];
+    submissions.map(|one| fields.map(|field| one["origin"].pointer(field))).collect()
+}
+
 #[test]
 fn the_stored_help_is_what_grade_prints() {
     testkit::help::assert_is_stored("grade", env!("CARGO_BIN_EXE_class"));
 }
 
 #[test]
-fn results_and_overrides_give_the_same_scores_and_the_json_keeps_its_fields() {
-    for results in recorded::all("results") {
+fn results_and_overrides_give_the_same_scores_and_origins_and_the_json_keeps_its_fields() {
+    for results in recorded::all("results", "results") {
         let desk = desk(&results);
         let released = recorded::json(&results.with_file_name("grade.json"));
         for source in ["results", "results/results.json"] {
             let today = recorded::parse(&grade(&desk, &format!("merge {source} --json"), 0));
             assert_eq!(scores(&today), scores(&released), "{source} of {}", results.display());
             assert_eq!(marks(&today), marks(&released), "{source} of {}", results.display());
+            assert_eq!(origins(&today), origins(&released), "{source} of {}", results.display());
             recorded::assert_fields_stay(&released, &today);
         }
     }
@@ -57,7 +65,7 @@ fn results_and_overrides_give_the_same_scores_and_the_json_keeps_its_fields() {
 
 #[test]
 fn an_assignment_still_belongs_to_its_results() {
-    for results in recorded::all("results") {
+    for results in recorded::all("results", "results") {
         let today = recorded::parse(&grade(&desk(&results), "merge results --assignment assignment.toml --json", 0));
         let released = recorded::json(&results.with_file_name("grade.json"));
         assert_eq!(scores(&today), scores(&released), "{}", results.display());
@@ -66,28 +74,11 @@ fn an_assignment_still_belongs_to_its_results() {
 }
 
 #[test]
-fn the_times_extensions_and_addresses_from_a_worksheet_are_kept_without_it() {
-    let origins = |report: &Value| {
-        let submissions = report["submissions"].as_array().expect("a list").iter();
-        let fields = ["/handed_in", "/due", "/extended_to", "/late", "/students/0/email"];
-        Vec::from_iter(submissions.map(|one| fields.map(|field| one["origin"].pointer(field).cloned())))
-    };
-    for worksheet in recorded::all("worksheet.csv") {
-        let desk = desk(&worksheet.with_file_name("results"));
-        let released = recorded::json(&worksheet.with_file_name("grade.json"));
-        for source in ["results", "results/results.json"] {
-            let today = recorded::parse(&grade(&desk, &format!("merge {source} --json"), 0));
-            assert_eq!(origins(&today), origins(&released), "{source} beside {}", worksheet.display());
-        }
-    }
-}
-
-#[test]
 fn a_missing_verdict_and_a_wrong_question_keep_their_exit_statuses() {
-    let desk = desk(&recorded::path("6fc8994c/results"));
+    let desk = desk(&recorded::path("results/6fc8994c/results"));
     fs::remove_file(desk.path().join("results/parts/bob/lamport_clock.json")).expect("it is recorded");
     let today = recorded::parse(&grade(&desk, "merge results --json", 1));
-    recorded::assert_fields_stay(&recorded::json(&recorded::path("6fc8994c/grade-incomplete.json")), &today);
+    recorded::assert_fields_stay(&recorded::json(&recorded::path("results/6fc8994c/grade-incomplete.json")), &today);
     grade(&desk, "merge nothing", 2);
     grade(&desk, "--no-such-flag", 2);
 }

@@ -16,7 +16,7 @@ use xtask::Course;
 use xtask::course::checkout::relative;
 use xtask::course::{SYLLABUSES, exercise_dir, required};
 
-const RELEASED: &str = include_str!("../../../tests/released/6fc8994c/exercises.txt");
+const RELEASED: &str = include_str!("../../../tests/released/names/6fc8994c/exercises.txt");
 
 /// An instructor's own syllabus may set what it likes, and its page may say what it likes.
 const OURS: [&str; 3] = ["alone", "six-weeks", "thirteen-weeks"];

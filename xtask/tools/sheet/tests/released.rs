@@ -63,8 +63,9 @@ fn marks(blank: &str, answer: &str) -> String {
     options.iter().map(|option| if applies(option.trim_start_matches(['○', '□', ' '])) { 'x' } else { '-' }).collect()
 }
 
-/// The code and the problems of the sheet for these arguments. Lists of students are in `folder`.
-fn print(folder: &Path, arguments: &str) -> (String, Vec<Outline>) {
+/// The code and the problems of the sheet for these arguments. Lists of students are beside `recording`.
+fn print(recording: &Path, arguments: &str) -> (String, Vec<Outline>) {
+    let folder = recording.parent().expect("a file is in a folder");
     let scratch = Scratch::new("sheet-released");
     let mut command = Command::new(env!("CARGO_BIN_EXE_sheet"));
     Ran::of(command.current_dir(folder).args(arguments.split(' ')).arg("--out").arg(scratch.path("out"))).exits(0);
@@ -81,14 +82,14 @@ fn the_stored_help_is_what_sheet_prints() {
 
 #[test]
 fn a_released_command_with_its_seed_gives_the_same_problems_and_answers() {
-    for folder in recorded::all("sheets") {
-        for sheet in recorded::text(&folder.join("sheets.txt")).split("=== ").skip(1) {
+    for file in recorded::all("sheets", "sheets.txt") {
+        for sheet in recorded::text(&file).split("=== ").skip(1) {
             let lines: Vec<&str> = sheet.lines().collect();
             let [typed, again, code, ref problems @ ..] = lines[..] else { panic!("too short: {sheet}") };
             assert!(!problems.is_empty(), "`{typed}`: nothing is recorded");
 
             // The command on the answers names each kind.
-            let (todays_code, today) = print(&folder, again);
+            let (todays_code, today) = print(&file, again);
             // A student's code has a second half, which not every release has printed.
             assert!(todays_code == code || todays_code.starts_with(&format!("{code}-")), "`{again}`: {todays_code}");
             assert_eq!(today.len(), problems.len(), "`{again}`");
@@ -97,7 +98,7 @@ fn a_released_command_with_its_seed_gives_the_same_problems_and_answers() {
             }
 
             // A command that names a chapter may get further problems, of new kinds.
-            let mut today = print(&folder, typed).1.into_iter();
+            let mut today = print(&file, typed).1.into_iter();
             for line in problems {
                 assert!(today.any(|it| it.is_still(&Outline::parse(line))), "`{typed}` lacks the problem `{line}`");
             }
@@ -114,7 +115,7 @@ fn right_numbers(question: &str) -> String {
 
 #[test]
 fn the_command_of_a_released_bank_draws_variants_with_the_same_answers() {
-    for file in recorded::all("sheets/banks.txt") {
+    for file in recorded::all("sheets", "banks.txt") {
         for bank in recorded::text(&file).split("=== ").skip(1) {
             let (arguments, variants) = bank.split_once('\n').expect("a bank begins with its arguments");
             let scratch = Scratch::new("sheet-released-bank");
@@ -140,20 +141,20 @@ fn columns(table: &Path) -> BTreeMap<String, Vec<String>> {
 
 #[test]
 fn a_released_sheet_and_its_responses_get_the_same_marks() {
-    for folder in recorded::all("marking") {
-        for line in recorded::text(&folder.join("statuses.txt")).lines() {
+    for file in recorded::all("marking", "statuses.txt") {
+        for line in recorded::text(&file).lines() {
             let words: Vec<&str> = line.split(' ').collect();
             let [status, "mark", name, ref options @ ..] = words[..] else { panic!("no marking: {line}") };
             let scratch = Scratch::new("sheet-released-marking");
             for input in ["sheet.json", "responses.csv"] {
-                recorded::copy(&folder.join(name).join(input), &scratch.path(input));
+                recorded::copy(&file.with_file_name(name).join(input), &scratch.path(input));
             }
             let mut command = Command::new(env!("CARGO_BIN_EXE_sheet"));
             Ran::of(command.arg("mark").arg(&scratch.0).args(options)).exits(status.parse().expect("it is a number"));
             for table in ["marked/marks.csv", "marked/gradebook.csv"] {
                 // A table may get further columns.
                 let today = columns(&scratch.path(table));
-                for (heading, cells) in columns(&folder.join(name).join(table)) {
+                for (heading, cells) in columns(&file.with_file_name(name).join(table)) {
                     assert_eq!(today.get(&heading), Some(&cells), "`{heading}` in {name}/{table}");
                 }
             }

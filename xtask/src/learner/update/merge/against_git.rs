@@ -9,12 +9,12 @@ use super::{Texts, cleanly};
 
 /// Files of releases, because they never change. So a seed keeps its meaning.
 const FILES: [&str; 6] = [
-    "6746643e/right/clock_sync.rs",
-    "6746643e/right/raft.rs",
-    "6746643e/tests/lamport_clock.moves.rs",
-    "6746643e/tests/lamport_clock.planned.rs",
-    "6fc8994c/tokens.toml",
-    "b262d063/projects/ticket_shops/src/lib.rs",
+    "programs/right/clock_sync.rs",
+    "programs/right/raft.rs",
+    "printed-tests/6746643e/tests/lamport_clock.moves.rs",
+    "printed-tests/6746643e/tests/lamport_clock.planned.rs",
+    "tokens/6fc8994c/tokens.toml",
+    "projects/b262d063/ticket_shops/src/lib.rs",
 ];
 
 const SEEDS: u64 = 1000;

@@ -115,7 +115,7 @@ mod tests {
     fn results_that_list_no_checks_get_those_of_their_release() {
         let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
         let course = Course::load(root).expect("the course can be read");
-        let listed = std::fs::read_to_string(root.join("xtask/tests/released/6fc8994c/exercises.txt")).unwrap();
+        let listed = std::fs::read_to_string(root.join("xtask/tests/released/names/6fc8994c/exercises.txt")).unwrap();
         for line in listed.lines() {
             let words: Vec<&str> = line.split(' ').collect();
             let [id, _, _, _, points, ref names @ ..] = words[..] else { panic!("too short: {line}") };

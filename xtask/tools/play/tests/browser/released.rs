@@ -40,20 +40,18 @@ fn the_stored_help_is_what_play_prints() {
 
 #[test]
 fn a_released_request_is_played_and_kept_and_answers_keep_their_fields() {
-    for folder in recorded::all("play") {
+    for file in recorded::all("play-server", "request.json") {
         let work = Work::new("released");
-        recorded::copy(
-            &folder.with_file_name("wrong/lamport_clock.forgetful.rs"),
-            &work.folder.join("lamport_clock.rs"),
-        );
+        let clock = recorded::program(&file, "wrong/lamport_clock.forgetful.rs");
+        recorded::copy(&clock, &work.folder.join("lamport_clock.rs"));
         let server = work.play(&[EXERCISE]);
         let get = |route: &str| body(minreq::get(format!("{}{route}", server.address)));
-        let request = recorded::text(&folder.join("request.json"));
+        let request = recorded::text(&file);
         let post = |route: &str| body(minreq::post(format!("{}{route}", server.address)).with_body(request.as_str()));
         assert!(get("").contains("<html"));
         let status = status_once_built(&server.address);
-        recorded::assert_fields_stay(&recorded::json(&folder.join("status.json")), &status);
-        let released = recorded::json(&folder.join("answer.json"));
+        recorded::assert_fields_stay(&recorded::json(&file.with_file_name("status.json")), &status);
+        let released = recorded::json(&file.with_file_name("answer.json"));
         let today = recorded::parse(&post("play"));
         recorded::assert_fields_stay(&released, &today);
         assert_eq!(moves(&today), moves(&released));
@@ -65,7 +63,7 @@ fn a_released_request_is_played_and_kept_and_answers_keep_their_fields() {
 
 #[test]
 fn the_command_beside_a_released_link_plays_its_moves_with_its_mutant() {
-    for file in recorded::all("command.json") {
+    for file in recorded::all("links", "command.json") {
         let released = recorded::json(&file);
         let line = released["command"].as_str().and_then(|line| line.strip_prefix("cargo xtask play "));
         let mut command = Command::new(env!("CARGO_BIN_EXE_play"));

@@ -47,23 +47,9 @@
     return [slide, ...ofText(next, sizes)];
   }
 
-  // A box loses its frame, so that it can be split between its paragraphs.
-  function ofBox(element) {
-    const box = element.querySelector(".box");
-    const [title, ...text] = box.firstElementChild.children;
-    element.querySelector("h2").dataset.kind = title.textContent.split(":")[0];
-    element.classList.add(...[...box.classList].filter((name) => name !== "box"));
-    box.replaceWith(...text);
-    return ofText(element);
-  }
-
   function ofQuestion(element) {
     const choices = element.querySelector(".choices");
     choices?.querySelectorAll("button")[choices.dataset.right].click();
-    // A question of the self-test loses its number, and a remark such as "(This needs the lesson …)".
-    const asked = !choices && element.querySelector(".body > p > strong");
-    if (asked) asked.firstChild.textContent = asked.firstChild.textContent.replace(/^\d+\. /, "");
-    if (asked && /^\s*\(.*\blesson/s.test(asked.nextSibling?.textContent)) asked.parentElement.replaceChildren(asked);
     all("details", element).forEach((answer) => (answer.open = true));
     return ofText(element);
   }
@@ -121,12 +107,11 @@
     return [{ element, steps: 0, show() {} }];
   }
 
-  const KINDS = { "is-box": ofBox, "is-question": ofQuestion, "is-code": ofCode, "is-example": ofExample,
-    "is-puzzle": ofLiveFigure, "is-sliders": ofLiveFigure };
+  const KINDS = { question: ofQuestion, code: ofCode, example: ofExample, puzzle: ofLiveFigure, sliders: ofLiveFigure };
 
   class Presentation {
     constructor(deck, wayOut) {
-      const prepare = (element) => (KINDS[element.classList[1]] ?? ofText)(element);
+      const prepare = (element) => (KINDS[element.dataset.kind] ?? ofText)(element);
       this.slides = all(".slide", deck).flatMap(prepare);
       this.wayOut = wayOut;
       this.place = make("span", { className: "place" });
@@ -217,7 +202,7 @@
       const [slide, next] = this.slides.slice(this.index).map(({ element }) => element);
       const titleOf = (element) => element?.querySelector("h1, h2").textContent ?? "the end";
       const section = slide.querySelector("template")?.content.cloneNode(true);
-      section?.querySelectorAll(".checkbox-label").forEach((picture) => picture.remove());
+      section?.querySelectorAll("img").forEach((picture) => picture.remove());
       section?.querySelectorAll("a").forEach((link) => link.replaceWith(...link.childNodes));
       const answer = slide.querySelector(".reply p")?.textContent;
       const lines = [answer && `Answer: ${answer}`, `Next: ${titleOf(next)}`].filter(Boolean);
@@ -244,23 +229,24 @@
   function figuresOfThePage() {
     const pictures = all("main .checkbox-label > img:not(.strip *, .on-paper *)").map((picture) => {
       const name = picture.getAttribute("src").replace(/^.*\/|\.\w+$/g, "");
-      return { element: picture.closest("p"), id: `figure-${name}`, kind: "is-figure" };
+      return { element: picture.closest("p"), id: `figure-${name}`, kind: "figure" };
     });
     const nodes = all("main figure.nodes").map((element) => ({ element,
-      id: element.id || `puzzles-${element.dataset.nodes}`, kind: element.dataset.example ? "is-example" : "is-puzzle",
+      id: element.id || `puzzles-${element.dataset.nodes}`, kind: element.dataset.example ? "example" : "puzzle",
       title: element.querySelector("strong")?.textContent })
     );
     const sliders = all("main [data-turn]").map((element) => {
-      return { element, id: `sliders-${element.dataset.turn}`, kind: "is-sliders" };
+      return { element, id: `sliders-${element.dataset.turn}`, kind: "sliders" };
     });
-    const strips = all("main .strip").map((element) => ({ element, id: "incident", kind: "is-incident" }));
+    const strips = all("main .strip").map((element) => ({ element, id: "incident", kind: "incident" }));
     return [...pictures, ...nodes, ...sliders, ...strips].filter(({ element }) => element);
   }
 
   // Leaving loads the page again, so nothing has to be put back.
   function fillScreen({ element, id, kind, title }) {
     const body = make("div", { className: "body" }, element);
-    const slide = make("section", { className: `slide ${kind}` }, make("h2", {}, title), body);
+    const slide = make("section", { className: `slide is-${kind}` }, make("h2", {}, title), body);
+    slide.dataset.kind = kind;
     const deck = make("div", { className: "deck" }, slide);
     document.querySelector("main").append(deck);
     addEventListener("popstate", () => location.reload());

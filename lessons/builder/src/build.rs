@@ -15,7 +15,7 @@ use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Level, Metadata, Subscriber};
 use xtask::Course;
-use xtask::show::typeset::expand::Lessons;
+use xtask::show::typeset::expand::{Expanded, Lessons};
 
 use crate::paths::{built, path_of};
 use crate::{Location, Problem, boxes, check, frame, include, lectures, page};
@@ -39,10 +39,10 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
             book.config.set("output.html.git-repository-icon", "fab-git-alt")?;
         }
         let course = Course::load(&checkout).ok();
-        expand_extensions(&mut book.book, &checkout, course.as_ref());
+        let pages = expand_extensions(&mut book.book, &checkout, course.as_ref());
         book.build()?;
         frame::add(&book, &checkout, course.as_ref())?;
-        Ok::<_, Error>(lectures::add(&book.source_dir(), &book.build_dir_for("html"))?)
+        Ok::<_, Error>(lectures::add(&book.source_dir(), &pages, &book.build_dir_for("html"))?)
     });
     let mut messages = log.take_messages();
     let of_lectures = result.unwrap_or_else(|error| {
@@ -54,19 +54,26 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
     messages.into_iter().map(problem).chain(of_lectures).collect()
 }
 
-/// Converts the lessons' extensions into mdBook's plain Markdown.
-fn expand_extensions(book: &mut Book, checkout: &Path, course: Option<&Course>) {
+/// Converts the lessons' extensions into mdBook's plain Markdown. Returns the parts of each page, by its path.
+fn expand_extensions(book: &mut Book, checkout: &Path, course: Option<&Course>) -> BTreeMap<String, Vec<Expanded>> {
     let whole = |chapter: &Chapter| Some((chapter.name.clone(), path_of(chapter)?, chapter.content.clone()));
     let list = boxes::list(&book.chapters().filter_map(whole).collect::<Vec<_>>());
     let paths: Vec<String> = book.chapters().filter_map(path_of).collect();
     let lessons = Lessons::for_book(checkout, course, paths.iter().map(String::as_str));
+    let mut pages = BTreeMap::new();
     book.for_each_chapter_mut(|chapter| {
         let path = path_of(chapter).unwrap_or_default();
-        let cited = page::link_citations(&path, &lessons.expand(&path, &chapter.content));
-        // mdBook's highlighter does not know Protocol Buffers, and would log a warning in the reader's browser.
-        let highlightable = cited.replace("```proto\n", "```text\n");
-        chapter.content = boxes::wrap_in_divs(&page::fold_summary(&highlightable)).replace(boxes::LIST_HERE, &list);
+        let mut parts = lessons.expand_in_parts(&path, &chapter.content);
+        for Expanded { markdown, .. } in &mut parts {
+            let cited = page::link_citations(&path, markdown);
+            // mdBook's highlighter does not know Protocol Buffers, and would log a warning in the reader's browser.
+            *markdown = cited.replace("```proto\n", "```text\n").replace(boxes::LIST_HERE, &list);
+        }
+        let whole: String = parts.iter().map(|part| part.markdown.as_str()).collect();
+        chapter.content = boxes::wrap_in_divs(&page::fold_summary(&whole));
+        pages.insert(path, parts);
     });
+    pages
 }
 
 /// Redirects from the old addresses, when exercises were on their chapter's page, to the current ones. Reports still

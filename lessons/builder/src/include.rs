@@ -27,7 +27,7 @@ pub fn expand(file: &Path, problems: &mut Vec<Problem>) -> Vec<Line> {
 /// Replaces the includes in a page that the course has expanded. Each line has the place of what it came from.
 pub fn expand_pieces(file: &Path, pieces: Vec<Piece>, problems: &mut Vec<Problem>) -> Vec<Line> {
     let mut lines = Vec::new();
-    for Piece { line, markdown } in pieces {
+    for Piece { line, markdown, .. } in pieces {
         let location = Location { file: file.to_path_buf(), line };
         match markdown {
             Ok(text) => {
@@ -39,7 +39,7 @@ pub fn expand_pieces(file: &Path, pieces: Vec<Piece>, problems: &mut Vec<Problem
     expand_lines(lines, problems)
 }
 
-fn expand_lines(lines: Vec<Line>, problems: &mut Vec<Problem>) -> Vec<Line> {
+pub(crate) fn expand_lines(lines: Vec<Line>, problems: &mut Vec<Problem>) -> Vec<Line> {
     include::expand(lines, &mut |location, target, flaw| {
         problems.push(Problem::new(location.clone(), describe(target, flaw)));
         String::new()

@@ -12,7 +12,7 @@
 //! - [`build`]: mdBook itself, with its warnings caught
 //! - `practice`: the problems under "Practice" in each chapter
 //! - `frame`: what is put around each built page, the page with the whole book, and the page for a wrong address
-//! - `lectures`: slides, made from a plan and the built pages
+//! - `lectures`: slides, made from a plan and the elements of the pages
 //! - [`nodes`]: the nodes that run in the pages, as WebAssembly or in the server
 //! - [`serve`]: the built pages, with the learner's progress inserted
 //! - [`pdf`]: the whole book, printed by a browser

@@ -1,6 +1,6 @@
 //! Markdown as mdBook reads it.
 
-use pulldown_cmark::Options;
+use pulldown_cmark::{Event, Options, html};
 
 /// The Markdown options that mdBook uses, except typographic quotes, which affect no link.
 pub(crate) fn options() -> Options {
@@ -11,6 +11,24 @@ pub(crate) fn options() -> Options {
         | Options::ENABLE_HEADING_ATTRIBUTES
         | Options::ENABLE_DEFINITION_LIST
         | Options::ENABLE_GFM
+}
+
+/// The same with typographic quotes, for text that is shown.
+pub(crate) fn options_for_display() -> Options {
+    options() | Options::ENABLE_SMART_PUNCTUATION
+}
+
+pub(crate) fn words(event: Event<'_>) -> Option<String> {
+    match event {
+        Event::Text(text) | Event::Code(text) => Some(text.into_string()),
+        _ => None,
+    }
+}
+
+pub(crate) fn to_html<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
+    let mut text = String::new();
+    html::push_html(&mut text, events);
+    text
 }
 
 /// The id that mdBook gives to a heading without one.

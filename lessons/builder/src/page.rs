@@ -26,6 +26,8 @@ pub struct Reference {
 pub struct Page {
     /// What `#…` can point to: ids of headings and of HTML elements.
     pub anchors: BTreeSet<String>,
+    /// The byte at which each anchor first stands, if each line ends with one line break.
+    pub offsets: BTreeMap<String, usize>,
     /// The ids of its boxes, to which `#…` can point as well.
     pub boxes: BTreeSet<String>,
     /// The links and pictures, in the order of the page.
@@ -140,13 +142,8 @@ impl Reader<'_> {
 
     fn end_heading(&mut self, range: &Range<usize>) {
         let heading = self.heading.take().expect("the parser closes only headings that it opened");
-        match heading.id {
-            Some(id) => self.anchor(id, range),
-            None => {
-                let id = unique_id(&slug(&heading.text), &self.page.anchors);
-                self.page.anchors.insert(id);
-            }
-        }
+        let id = heading.id.unwrap_or_else(|| unique_id(&slug(&heading.text), &self.page.anchors));
+        self.anchor(id, range);
     }
 
     fn end_image(&mut self, range: &Range<usize>) {
@@ -168,6 +165,7 @@ impl Reader<'_> {
     }
 
     fn anchor(&mut self, id: String, range: &Range<usize>) {
+        self.page.offsets.entry(id.clone()).or_insert(range.start);
         if !self.page.anchors.insert(id.clone()) {
             self.problem(range, format!("the id `{id}` is already taken on this page; links would reach the first"));
         }
@@ -200,7 +198,7 @@ pub(crate) fn unique_id(id: &str, taken: &BTreeSet<String>) -> String {
 }
 
 /// The values of an attribute in a piece of HTML. The lessons write `name="value"`, and so this reads no other form.
-fn attribute(html: &str, name: &str) -> Vec<String> {
+pub(crate) fn attribute(html: &str, name: &str) -> Vec<String> {
     if html.trim_start().starts_with("<!--") {
         return Vec::new();
     }

@@ -1,6 +1,6 @@
 //! Lectures: each Markdown file in `src/lectures` is a plan, which becomes a page of slides.
 //!
-//! - `plan` reads a plan; `elements` finds what it names in the pages that mdBook has built.
+//! - `plan` reads a plan; `elements` looks up what it names in a page.
 //! - `lessons/web/slides.js` presents the page, and `lessons/README.md` describes the format.
 
 use std::collections::BTreeMap;
@@ -9,11 +9,12 @@ use std::io;
 use std::path::Path;
 
 use maud::{Markup, PreEscaped, html};
+use xtask::show::typeset::expand::Expanded;
 
 use crate::check::normalised;
 use crate::paths::built;
 use crate::{Location, Problem};
-use elements::Kind;
+use elements::{Kind, Lesson};
 use plan::{Mistake, Plan, Slide};
 
 mod elements;
@@ -28,13 +29,13 @@ const LIST_HERE: &str = "<div id=\"lecture-list\"></div>";
 const LIMIT: intake::Limit = intake::Limit { what: "a lecture plan", size_mib: 1 };
 
 /// Writes the lectures of the plans in `source` into the built `book`. A slide with a mistake is left out.
-pub(crate) fn add(source: &Path, book: &Path) -> io::Result<Vec<Problem>> {
+pub(crate) fn add(source: &Path, parts: &BTreeMap<String, Vec<Expanded>>, book: &Path) -> io::Result<Vec<Problem>> {
     let Ok(index) = fs::read_to_string(book.join(built(INDEX))) else { return Ok(Vec::new()) };
     let names =
         fs::read_dir(source.join(FOLDER))?.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned());
     let mut names = Vec::from_iter(names.filter(|it| it.ends_with(".md") && it != "index.md" && !it.starts_with('.')));
     names.sort();
-    let mut pages = Pages { source, book, html: BTreeMap::new() };
+    let mut pages = Pages { source, parts, parsed: BTreeMap::new() };
     let mut problems = Vec::new();
     let mut list = String::new();
     for name in names {
@@ -66,11 +67,11 @@ fn page(index: &str, title: &str, slides: &str) -> String {
     replace(&replace(index, "title", &html! { (title) }.0), "main", slides)
 }
 
-/// The built pages, each read when a plan first names it.
+/// The pages by their paths, each parsed when a plan first names it.
 struct Pages<'a> {
     source: &'a Path,
-    book: &'a Path,
-    html: BTreeMap<String, Option<String>>,
+    parts: &'a BTreeMap<String, Vec<Expanded>>,
+    parsed: BTreeMap<&'a str, Lesson>,
 }
 
 impl Pages<'_> {
@@ -83,7 +84,7 @@ impl Pages<'_> {
         }
         html! {
             div.deck {
-                section.slide.is-title { h1 { (plan.title) } div.body { (PreEscaped(&plan.opening)) } }
+                section.slide.is-title data-kind="title" { h1 { (plan.title) } div.body { (PreEscaped(&plan.opening)) } }
                 @for slide in &plan.slides {
                     (self.slide(slide).unwrap_or_else(|message| {
                         mistakes.push(Mistake { line: slide.line, message });
@@ -97,23 +98,20 @@ impl Pages<'_> {
     fn slide(&mut self, slide: &Slide) -> Result<Markup, String> {
         let target = &slide.target;
         let (file, id) = target.split_once('#').unwrap_or((target, ""));
-        let path = normalised(INDEX, file).filter(|path| path.ends_with(".md"));
+        let page = normalised(INDEX, file).and_then(|path| self.parts.get_key_value(&path));
         let no_page = || format!("`{file}` is no page of the book; a link from a plan looks like `../ch07.md#ID`");
-        let path = path.ok_or_else(no_page)?;
-        let read = || fs::read_to_string(self.book.join(built(&path))).ok();
-        let page = self.html.entry(path.clone()).or_insert_with(read).as_ref().ok_or_else(no_page)?;
-        let found = elements::find(page, id).map_err(|why| format!("`{file}` {why}"))?;
+        let (path, parts) = page.ok_or_else(no_page)?;
+        let lesson = self.parsed.entry(path).or_insert_with(|| Lesson::read(self.source, path, parts));
+        let found = lesson.find(id).map_err(|why| format!("`{file}` {why}"))?;
         if matches!(found.kind, Kind::Example | Kind::Puzzle | Kind::Code) && !slide.body.is_empty() {
             return Err(format!("`#{id}` fills its slide, so put the text below it on a slide of its own"));
         }
-        // The element's pictures are beside its own page.
-        let folder = path.rsplit_once('/').map(|(folder, _)| format!("{folder}/")).unwrap_or_default();
-        let element = found.html.replace(" src=\"", &format!(" src=\"../{folder}"));
+        let label = if let Kind::Box(kind) = found.kind { Some(kind.name()) } else { None };
         Ok(html! {
             @if found.kind != Kind::MissingPuzzle {
-                section class={ "slide " (found.kind.class()) } {
-                    h2 { (PreEscaped(&slide.title)) }
-                    div.body { (PreEscaped(element)) (PreEscaped(&slide.body)) }
+                section class={ "slide is-" (found.kind.name()) } data-kind=(found.kind.name()) {
+                    h2 class=[label.map(str::to_lowercase)] data-label=[label] { (PreEscaped(&slide.title)) }
+                    div.body { (PreEscaped(found.html)) (PreEscaped(&slide.body)) }
                     template.notes { (PreEscaped(found.notes)) }
                 }
             }

@@ -1,9 +1,9 @@
 //! A lecture's plan: `# Title` with the text of the first slide, and `## [Title](PAGE.md#ID)` for each further one.
 
-use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
+use pulldown_cmark::{Event, HeadingLevel, Parser, Tag, TagEnd};
 use xtask::system::settings::line_of;
 
-use crate::markdown::options;
+use crate::markdown::{options_for_display, to_html, words};
 
 /// Its texts are HTML, except the title.
 #[derive(Default)]
@@ -32,7 +32,7 @@ impl Plan {
     pub fn read(text: &str, mistakes: &mut Vec<Mistake>) -> Plan {
         let mut plan = Plan::default();
         let mut mistake = |line, message: &str| mistakes.push(Mistake { line, message: message.to_owned() });
-        let parser = Parser::new_ext(text, options() | Options::ENABLE_SMART_PUNCTUATION).into_offset_iter();
+        let parser = Parser::new_ext(text, options_for_display()).into_offset_iter();
         let events = Vec::from_iter(parser.map(|(event, range)| (line_of(text, range.start), event)));
         for (line, event) in &events {
             if let Event::Start(Tag::Image { dest_url, .. }) = event {
@@ -75,17 +75,4 @@ impl Plan {
         }
         plan
     }
-}
-
-fn words(event: Event<'_>) -> Option<String> {
-    match event {
-        Event::Text(text) | Event::Code(text) => Some(text.into_string()),
-        _ => None,
-    }
-}
-
-fn to_html<'a>(events: impl Iterator<Item = Event<'a>>) -> String {
-    let mut text = String::new();
-    html::push_html(&mut text, events);
-    text
 }

@@ -12,7 +12,7 @@ use super::prose::Writer;
 use super::rust::{self, Item};
 use super::{include, nodes, practice, question, stages};
 use crate::course::contract::{self, FINE_PRINT};
-use crate::course::{Course, Exercise, LESSONS, Staged, checkout, repository};
+use crate::course::{Course, Exercise, LESSONS, Staged, checkout, lessons, repository};
 
 /// The lessons of a checkout.
 #[derive(Debug)]
@@ -30,6 +30,30 @@ pub struct Piece {
     pub line: usize,
     /// Its lines, each with its line break; or why a directive can't be expanded.
     pub markdown: Result<String, String>,
+    /// What it is, if a directive has made an element of it.
+    pub element: Option<Element>,
+}
+
+/// What a directive has made, so that a lecture needs to know nothing of its markup.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Element {
+    /// The example with this name.
+    Example(String),
+    /// The puzzle with this name.
+    Puzzle(String),
+    /// All puzzles of an exercise, in one figure.
+    Puzzles,
+    /// The question that ends the exercise with this id.
+    Question(String),
+}
+
+/// A part of a page as it is shown: one element, or all the text between two.
+#[derive(Clone, Debug)]
+pub struct Expanded {
+    /// None for text.
+    pub element: Option<Element>,
+    /// Its lines, each with its line break.
+    pub markdown: String,
 }
 
 /// What stands at a place of a page.
@@ -39,7 +63,7 @@ enum Part<'a> {
     Stage(File, Staged<'a>),
     FinePrint(File),
     /// What a directive stands for, if that needs nothing else of the page.
-    Markdown(String),
+    Markdown(Option<Element>, String),
     Practice(&'a str),
     Clone,
     Wrong(String),
@@ -66,7 +90,7 @@ impl<'a> Lessons<'a> {
                     Part::FinePrint(file) => note(&mut shown, page, file, other_types(file, &parts).into_iter()),
                     Part::Text(_)
                     | Part::Stage(..)
-                    | Part::Markdown(_)
+                    | Part::Markdown(..)
                     | Part::Practice(_)
                     | Part::Clone
                     | Part::Wrong(_) => {}
@@ -79,10 +103,20 @@ impl<'a> Lessons<'a> {
 
     /// The page whose source is `markdown`. A directive that can't be expanded becomes a line that says why.
     pub fn expand(&self, page: &str, markdown: &str) -> String {
-        let text = |piece: Piece| piece.markdown.unwrap_or_else(|why| format!("(This can't be shown: {why}.)\n"));
+        self.expand_in_parts(page, markdown).into_iter().map(|part| part.markdown).collect()
+    }
+
+    /// The same, with each element as a part of its own.
+    pub fn expand_in_parts(&self, page: &str, markdown: &str) -> Vec<Expanded> {
+        let text =
+            |piece: &Piece| piece.markdown.clone().unwrap_or_else(|why| format!("(This can't be shown: {why}.)\n"));
         // An instructor may have chosen what is required.
         let chosen = self.course.and_then(|course| crate::course::lists::with_links(course, page, markdown));
-        self.pieces(page, chosen.as_deref().unwrap_or(markdown)).into_iter().map(text).collect()
+        let pieces = self.pieces(page, chosen.as_deref().unwrap_or(markdown));
+        let parts = pieces.chunk_by(|one, next| one.element == next.element);
+        parts
+            .map(|part| Expanded { element: part[0].element.clone(), markdown: part.iter().map(text).collect() })
+            .collect()
     }
 
     /// The same piece by piece, for messages that name a line.
@@ -93,8 +127,9 @@ impl<'a> Lessons<'a> {
         }
         let mut writer = Writer::new(self.medium);
         let piece = |(line, part): &(usize, Part<'_>)| {
+            let element = if let Part::Markdown(element, _) = part { element.clone() } else { None };
             let block = match part {
-                Part::Text(text) => return Piece { line: *line, markdown: Ok(format!("{text}\n")) },
+                Part::Text(text) => return Piece { line: *line, markdown: Ok(format!("{text}\n")), element },
                 Part::Contract(files) => {
                     Ok(files.iter().map(|(file, items)| writer.items(self.scope(page, file), items)).collect())
                 }
@@ -103,12 +138,12 @@ impl<'a> Lessons<'a> {
                     let types = writer.items(self.scope(page, file), other_types(file, &parts));
                     Ok(stages::fine_print(self.medium, self.scope(page, file), &types))
                 }
-                Part::Markdown(markdown) => Ok(markdown.clone()),
+                Part::Markdown(_, markdown) => Ok(markdown.clone()),
                 Part::Practice(chapter) => Ok(practice::markdown(self.medium, chapter)),
                 Part::Clone => Ok(clone_command(self.root)),
                 Part::Wrong(why) => Err(why.clone()),
             };
-            Piece { line: *line, markdown: block.map(|block: String| format!("\n{block}\n")) }
+            Piece { line: *line, markdown: block.map(|block: String| format!("\n{block}\n")), element }
         };
         parts.iter().map(piece).collect()
     }
@@ -184,6 +219,8 @@ impl<'a> Lessons<'a> {
         let (inside, after) = rest.split_once("}}")?;
         let (word, target) = inside.split_once(' ').unwrap_or((inside, ""));
         let place = self.place(page);
+        let name = || target.trim().rsplit('/').next().unwrap_or_default().to_owned();
+        let made = |element| |markdown| Part::Markdown(Some(element), markdown);
         let part = match word {
             "stage"
             | stages::FINE_PRINT
@@ -200,12 +237,14 @@ impl<'a> Lessons<'a> {
             }
             "stage" => self.stage(target.trim()),
             stages::FINE_PRINT => self.staged(target.trim()).map(|(file, _)| Part::FinePrint(file)),
-            "example" => nodes::example(place, target.trim()).map(Part::Markdown),
-            "puzzle" => nodes::puzzle(place, target.trim()).map(Part::Markdown),
+            "example" => nodes::example(place, target.trim()).map(made(Element::Example(name()))),
+            "puzzle" => nodes::puzzle(place, target.trim()).map(|markdown| {
+                Part::Markdown(lessons::has_puzzles(self.root).then(|| Element::Puzzle(name())), markdown)
+            }),
             "puzzles" => self.puzzles(place, target.trim()),
-            "no_nodes" => Ok(Part::Markdown(nodes::absence(place, ""))),
+            "no_nodes" => Ok(Part::Markdown(None, nodes::absence(place, ""))),
             "practice" => self.practice(target.trim()),
-            "question" => question::markdown(place, self.course, target.trim()).map(Part::Markdown),
+            "question" => question::markdown(place, self.course, target.trim()).map(made(Element::Question(name()))),
             "clone" => Ok(Part::Clone),
             _ => return None,
         };
@@ -222,7 +261,7 @@ impl<'a> Lessons<'a> {
 
     fn puzzles(&self, place: nodes::Place<'_>, id: &str) -> Result<Part<'a>, String> {
         self.course.and_then(|course| course.exercise(id)).ok_or_else(|| format!("there is no exercise `{id}`"))?;
-        nodes::puzzles(place, id).map(Part::Markdown)
+        nodes::puzzles(place, id).map(|markdown| Part::Markdown(Some(Element::Puzzles), markdown))
     }
 
     fn practice(&self, id: &str) -> Result<Part<'a>, String> {

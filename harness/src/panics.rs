@@ -6,7 +6,6 @@
 //! A hook belongs to the whole process, and nothing says which thread has started another. So a panic counts only for
 //! its own thread, unless the program has said that it [makes one run at a time](watch_all_threads).
 
-use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::io::Write;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
@@ -16,6 +15,7 @@ use std::sync::{Mutex, Once, PoisonError};
 use explore::{Evidence, Outcome, Trial};
 use report::CheckStatus;
 pub use report::Panic;
+use report::terminal::sanitize;
 use sim::Trace;
 use sim::invariant::BrokenInvariant;
 use tokio::time::Instant;

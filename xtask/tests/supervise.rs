@@ -94,6 +94,10 @@ fn program() -> PathBuf {
     path
 }
 
+fn not_judged(outcome: &Outcome) -> Vec<&str> {
+    outcome.checks.iter().filter(|check| !check.is_judged()).map(|check| check.name.as_str()).collect()
+}
+
 fn statuses(outcome: &Outcome) -> Vec<CheckStatus> {
     outcome.checks.iter().map(|check| check.status).collect()
 }
@@ -186,7 +190,7 @@ fn a_long_run_with_heartbeats_is_no_hang_and_is_given_up_without_a_verdict() {
     let outcome = supervise::run(&Job { budget, ..job(program(), &["is_slow", "is_endless", "after"]) }, &|_, _, _| {});
     assert_eq!(statuses(&outcome), [Holds, Undecided, Holds]);
     assert!(outcome.checks[1].message.contains("did not advance"), "{outcome:#?}");
-    assert_eq!(Vec::from_iter(&outcome.unjudged), ["is_endless"]);
+    assert_eq!(not_judged(&outcome), ["is_endless"]);
     assert_eq!(outcome.slow_run, None);
 }
 
@@ -212,7 +216,7 @@ fn what_the_machine_keeps_from_a_verdict_has_none() {
         let outcome = run(&["before", check, "after"]);
         assert_eq!(statuses(&outcome), [Holds, Undecided, Holds]);
         assert!(outcome.checks[1].message.contains("your code is not the cause"), "{outcome:?}");
-        assert_eq!(Vec::from_iter(&outcome.unjudged), [check]);
+        assert_eq!(not_judged(&outcome), [check]);
         assert!(outcome.fault.is_some_and(|fault| fault.contains(why)));
     }
 }
@@ -238,7 +242,7 @@ fn nobody_waits_longer_than_the_budget_of_the_exercise() {
     let outcome = run(&["hangs_1", "hangs_2", "hangs_3", "hangs_4", "hangs_5", "hangs_6", "after"]);
     assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
     assert_eq!(statuses(&outcome), [&[TimedOut; 3][..], &[Undecided; 4]].concat(), "three hangs fit into a second");
-    assert_eq!(Vec::from_iter(&outcome.unjudged), ["after", "hangs_4", "hangs_5", "hangs_6"]);
+    assert_eq!(not_judged(&outcome), ["after", "hangs_4", "hangs_5", "hangs_6"]);
     assert!(outcome.checks[3].message.starts_with("Not run:"), "{outcome:#?}");
 }
 

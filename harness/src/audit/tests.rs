@@ -92,7 +92,7 @@ fn broken_in(
     let (mut violation, mut failure) = failure(end_ms);
     before(&mut violation, &mut failure);
     let mut story =
-        Story { title: Some("A node tells".to_owned()), ..Story::new(&violation, &failure, Default::default(), 78) };
+        Story { title: Some("A node tells".to_owned()), ..Story::new(&violation, &failure, 78) };
     after(&mut story);
     story.flaws().into_iter().map(|(rule, _)| rule).collect()
 }
@@ -169,7 +169,7 @@ fn any_time_may_be_shown_only_if_a_wall_clock_has_been_wrong() {
         let (mut violation, mut failure) = failure_with(90, faults);
         violation.actual = "1099511627776 ms".to_owned();
         failure.entries.push("n1 is asked for its wall clock".to_owned());
-        values::check(&Story::new(&violation, &failure, Default::default(), 78)).is_ok()
+        values::check(&Story::new(&violation, &failure, 78)).is_ok()
     };
     assert!(keeps_the_rule(&[Fault::Jump { node: NodeId::new(0), at_ms: 5, by_ms: 1 << 40 }]));
     assert!(!keeps_the_rule(&[]));
@@ -180,9 +180,9 @@ fn late_copies_have_to_be_listed() {
     let (violation, mut failure) = failure(90);
     // Every message has the label "1", so all of them count as late copies of requests.
     failure.trace.record_late_copies("1");
-    assert!(faults::check(&Story::new(&violation, &failure, Default::default(), 78)).is_err());
+    assert!(faults::check(&Story::new(&violation, &failure, 78)).is_err());
     failure.entries.extend(tell::late_copies::steps(&failure.trace).into_iter().map(|(_, step)| step));
-    assert_eq!(faults::check(&Story::new(&violation, &failure, Default::default(), 78)), Ok(()));
+    assert_eq!(faults::check(&Story::new(&violation, &failure, 78)), Ok(()));
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn a_fault_is_not_listed_once_for_each_receiver() {
         let slow = |to, by_ms| Fault::SlowLink { from: NodeId::new(0), to: NodeId::new(to), by_ms, span };
         let (violation, mut failure) = failure_with(90, &[slow(1, delays_ms[0]), slow(2, delays_ms[1])]);
         failure.entries = failure.trace.fault_effects().iter().map(|effect| effect.happened.to_string()).collect();
-        faults::check(&Story::new(&violation, &failure, Default::default(), 78))
+        faults::check(&Story::new(&violation, &failure, 78))
     };
     assert!(check([3, 3]).is_err_and(|flaw| flaw.ends_with("the same again for n3")));
     assert_eq!(check([3, 4]), Ok(()));

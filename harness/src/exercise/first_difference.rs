@@ -34,7 +34,7 @@ fn compare(mutant: &Exercise, origin: &Exercise, story: &ShownStory) -> Option<(
     let correct = origin.trace_of(story.token)?;
     // The story may have plain values, so the original run is compared. Its events have the same numbers.
     let event = first_difference(&mutant.trace_of(story.token)?, &correct, violation.focus?)?;
-    let drawings = Subject::of(&violation, &failure, mutant.mentions()).drawings(Some(story.width));
+    let drawings = Subject::of(&violation, &failure).drawings(Some(story.width));
     let is_shown = drawings.iter().any(|it| it.text.lines.len() == story.diagram_lines && it.events.contains(&event));
     Some((is_shown, render::explain::event_in_words(&failure.trace, event)))
 }

@@ -11,7 +11,7 @@ use std::fmt;
 
 use explore::{Evidence, Options, Plan, RunId, Token, Violation};
 use proptest::strategy::Just;
-use report::{CheckStatus, OLD_TOKEN};
+use report::{CheckStatus, NoteKind};
 use sim::{Seed, Trace};
 
 use super::table::Rule;
@@ -105,7 +105,7 @@ fn a_token_outlives_a_reworded_fault() {
 fn a_token_with_another_digest_shows_its_run_with_a_note() {
     let reported = run::<true>(needs_12_and_34, CheckTask::Replay(old_token()));
     assert_eq!(steps(&reported), ["message 34 is dropped"]);
-    assert!(reported.note.unwrap().starts_with(OLD_TOKEN));
+    assert!(reported.note.unwrap().kind == Some(NoteKind::OldToken));
 }
 
 #[test]
@@ -121,10 +121,10 @@ fn a_token_whose_run_is_gone_runs_its_check_with_its_seed_and_says_so() {
         let reported = run::<false>(needs_12_and_34, CheckTask::Replay(gone));
         assert_eq!(steps(&reported), ["message 12 is lost"]);
         assert!(reported.result.replay.unwrap().starts_with(&format!("toy/survives@7.{}.2.", index_of(1))));
-        assert!(reported.note.unwrap().ends_with("with seed 7."));
+        assert!(reported.note.unwrap().text.ends_with("with seed 7."));
     }
     let searched = run::<false>(needs_12_and_34, CheckTask::Replay("toy/survives@=0q1".parse().unwrap()));
-    assert!(searched.note.unwrap().ends_with("with seed 1."));
+    assert!(searched.note.unwrap().text.ends_with("with seed 1."));
 }
 
 /// The code passes every whole schedule, and would fail only on the single entry that the token selects.
@@ -309,7 +309,7 @@ fn a_token_of_a_check_without_runs_of_its_own_runs_that_check() {
         Medium::default(),
         &mut |_| {},
     );
-    assert!(reported.result.holds() && reported.note.unwrap().starts_with(OLD_TOKEN));
+    assert!(reported.result.holds() && reported.note.unwrap().kind == Some(NoteKind::OldToken));
 }
 
 /// An exercise that tests a plain function with generated numbers. The large ones count for `large_ones_are_kept`.

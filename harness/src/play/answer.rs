@@ -201,7 +201,7 @@ fn finish(exercise: &Exercise, trace: &Trace, answer: Answer) -> Answer {
     let moved = answer.moves.iter().rev().find_map(|made| made.event);
     Answer {
         run: render::page::run_json(trace),
-        unjudged: unjudged.map(sentence).collect(),
+        unjudged: unjudged.map(|name| exercise.titles.of(name)).collect(),
         open_at: broken.or(panicked).map(|event| event.saturating_sub(1)).or(moved).unwrap_or(0),
         ..answer
     }

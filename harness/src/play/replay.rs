@@ -26,7 +26,7 @@ pub(crate) fn replay(
     let again = prepared.run(&mut || on_progress(RunProgress::Drawing));
     if first.trace.fingerprint() == again.trace.fingerprint() {
         let again = prepared.with_deadlines(again, &mut || on_progress(RunProgress::Drawing));
-        let note = again.excess.map(|excess| excess.note());
+        let note = again.excess.map(|excess| excess.note().into());
         return Ok(CheckRun { note, ..CheckRun::of((prepared.finding(&token.check, again), 1)) });
     }
     let failure =

@@ -128,8 +128,12 @@ fn pieces(letters: &[char], room: usize) -> Vec<Range<usize>> {
 mod tests {
     use super::*;
 
+    fn panic_at(file: &str) -> Panic {
+        Panic { message: String::new(), place: Some(Place { file: file.to_owned(), line: 1, column: 1 }) }
+    }
+
     fn quote(source: &str, (line, column): (usize, usize), width: usize) -> String {
-        quoted(source, Place { file: "", line, column }, width).to_plain().trim_end().to_owned()
+        quoted(source, &Place { file: String::new(), line, column }, width).to_plain().trim_end().to_owned()
     }
 
     #[test]
@@ -154,8 +158,8 @@ mod tests {
 
     #[test]
     fn only_a_file_of_the_learner_is_quoted() {
-        let lines = |location| excerpt(location, 200).lines.len();
-        assert_eq!(["src/lib.rs:1:1", "harness/src/lib.rs:1:1", "an unknown place"].map(lines), [3, 1, 1]);
+        let lines = |panic| excerpt(&panic, 200).lines.len();
+        assert_eq!([panic_at("src/lib.rs"), panic_at("harness/src/lib.rs"), Panic::of_payload(&"")].map(lines), [3, 1, 1]);
     }
 
     #[test]
@@ -164,7 +168,7 @@ mod tests {
         let file = folder.join("lib/rustlib/src/rust/library/core/src/time.rs");
         std::fs::create_dir_all(file.parent().unwrap()).unwrap();
         std::fs::write(&file, "self.checked_sub(rhs).expect(\"overflow\")\n").unwrap();
-        let shown = excerpt(&format!("{}:1:23", file.display()), 200).to_plain();
+        let shown = excerpt(&panic_at(&file.display().to_string()), 200).to_plain();
         std::fs::remove_dir_all(folder).unwrap();
         assert_eq!(shown.trim(), "--> a call into the standard library (core/src/time.rs)");
     }

@@ -85,7 +85,7 @@ impl Set {
 
     #[test]
     fn functions_that_are_missing_are_named_with_their_lines() {
-        let told = note(SET, &[]).expect("two are missing");
+        let told = note(SET, &[]).expect("two are missing").text;
         assert_eq!(told, "there is still a `todo!()` in `inner` (line 4), `join` (lines 6, 7).");
         assert_eq!((count(SET), count("fn f() { 1 }")), (3, 0));
         assert_eq!(note("fn f() { 1 }", &[]), None);
@@ -96,14 +96,14 @@ impl Set {
         let message = "`not yet implemented: join` at src/or_set/part.rs:3:5";
         let met = CheckResult::new("p", CheckStatus::NotImplemented, message);
         assert_eq!(
-            note("mod part;", &[met]).expect("one is missing"),
+            note("mod part;", &[met]).expect("one is missing").text,
             format!("there is still a `todo!()` in the way: {message}")
         );
     }
 
     #[test]
     fn a_flood_of_them_is_cut() {
-        let told = note(&"fn f() { todo!() }\n".repeat(1000), &[]).expect("they are missing");
+        let told = note(&"fn f() { todo!() }\n".repeat(1000), &[]).expect("they are missing").text;
         assert!(told.ends_with("`f` (line 12) and 988 more."), "{told}");
     }
 

@@ -40,6 +40,7 @@ fn broken() -> ExerciseResult {
         checks: vec![check],
         stages: Vec::new(),
         compiler: String::new(),
+is_unreadable: false,
         notes: Vec::new(),
     }
 }
@@ -63,7 +64,7 @@ given:  the first request is lost
 
 client ──▶ server
 
-✗ Broken promise: A reply comes
+✗ Failed check: A reply comes
   No reply came.
   expected  a reply
   actual    first line
@@ -251,7 +252,7 @@ fn who_has_solved_the_last_exercise_is_told_what_that_is() {
 fn between_two_saves_the_list_comes_before_the_story() {
     let told = at_a_glance(&context(), &broken());
     assert!(told.above.starts_with("flaky_rpc\n  ✗ A reply comes  broken\n"), "{told}");
-    assert!(told.verdict.starts_with("✗ Broken promise: A reply comes\n"), "{told}");
+    assert!(told.verdict.starts_with("✗ Failed check: A reply comes\n"), "{told}");
 }
 
 #[test]
@@ -300,7 +301,7 @@ mod stages {
         };
         let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };
         let mut exercise = grade::result_with_checks(&wanted, "", true, outcome);
-        exercise.notes.extend(notes.iter().map(ToString::to_string));
+        exercise.notes.extend(notes.iter().map(|note| report::Note::from(*note)));
         let chapter =
             ChapterResult { id: "ch01".into(), title: "One".into(), passed: false, exercises: vec![exercise] };
         let summary = Summary::new(vec![chapter], 2);
@@ -394,7 +395,7 @@ mod stages {
         let text = printed("first", &["it_is_sent"], at_the_second_stage(), &["a", "note"]);
         let parts = [
             "first: the check of stage 1 fails\n",
-            "✗ Broken promise from stage 1: It is sent\n",
+            "✗ Failed check from stage 1: It is sent\n",
             "Stage 1 passed when you reached stage 2",
             "lesson: cargo xtask lesson first/again\n",
             "first, stage 2 of 3: Ask again (",
@@ -403,7 +404,7 @@ mod stages {
         let mut after_a_reset = at_the_second_stage();
         after_a_reset.start_over(&staged_course().chapters[0].exercises[0]);
         let text = printed("first", &["it_is_sent"], after_a_reset, &["a", "note"]);
-        has_in_order(&text, &["✗ Broken promise: It is sent\n", "first, stage 1 of 3"]);
+        has_in_order(&text, &["✗ Failed check: It is sent\n", "first, stage 1 of 3"]);
     }
 
     #[test]

@@ -403,11 +403,13 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
     let result = checkout.grade();
     let told: Vec<_> = result.checks.iter().filter(|check| check.counterexample.is_some()).collect();
     assert!(!told.is_empty(), "{result:#?}");
+    let course = xtask::Context::load().unwrap().course;
+    let (_, exercise) = course.exercise("flaky_rpc").unwrap();
     for check in &told {
         let stem = format!(".faultlines/stories/flaky_rpc/{}", check.name);
         assert_eq!(check.page.as_ref(), Some(&format!("{stem}.html")));
         let page = checkout.read(&format!("{stem}.html"));
-        assert!(page.contains(&format!("<title>{}</title>", title_of(&check.name))), "{page}");
+        assert!(page.contains(&format!("<title>{}</title>", exercise.title_of(&check.name))), "{page}");
         assert!(page.contains(check.replay.as_ref().expect("a story can be replayed")), "{page}");
         let lines = checkout.read(&format!("{stem}.jsonl"));
         let is_event = |line: &str| {

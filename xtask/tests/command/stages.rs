@@ -44,7 +44,7 @@ fn each_right_step_is_paid_and_leads_to_the_next() {
     );
     told(&checkout, include_str!("steps/retry-after-overflows.txt"), &["overflow", "stage 6 of 6", "(20 of 21"]);
 
-    let slip = ["✗ Broken promise from stage 2", "Stage 2 passed when you reached stage 6", "flaky_rpc, stage 6 of 6"];
+    let slip = ["✗ Failed check from stage 2", "Stage 2 passed when you reached stage 6", "flaky_rpc, stage 6 of 6"];
     told(&checkout, include_str!("steps/random-key-only.txt"), &slip);
     assert!(checkout.run(&["hint"]).exits(0).stdout.starts_with("flaky_rpc, stage 6 of 6"));
     checkout.run(&["reset", "flaky_rpc"]).exits(0);

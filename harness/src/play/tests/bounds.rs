@@ -18,7 +18,7 @@ fn verdicts(acts: &[(u64, Act)]) -> (bool, Vec<String>, CheckStatus, Option<Stri
     let task = CheckTask::Replay(answer.token.parse().unwrap());
     let replayed = exercise.checks[0].run_and_report(&exercise, &task, crate::tell::Medium::default(), &mut |_| {});
     let words = answer.moves.into_iter().map(|made| made.words).collect();
-    (answer.promises[0].broken.is_some(), words, replayed.result.status, replayed.note)
+    (answer.promises[0].broken.is_some(), words, replayed.result.status, replayed.note.map(|note| note.text))
 }
 
 #[test]

@@ -42,7 +42,7 @@ struct Story {
     /// The rules that the story breaks.
     flaws: Vec<Flaw>,
     /// What else is wrong, such as correct code that fails in the same run.
-    notes: BTreeSet<String>,
+    notes: BTreeSet<report::Note>,
     /// The story as it is printed; empty if the check holds.
     text: String,
     /// Whether `watch` shows its headline and its `◀` without scrolling, in a terminal of 80x24.
@@ -142,7 +142,7 @@ impl Stories {
     pub fn text(&self, context: &Context) -> String {
         let mut out = String::new();
         for Story { exercise, mutant, flaws, notes, .. } in &self.stories {
-            for line in flaws.iter().map(describe).chain(notes.iter().cloned()) {
+            for line in flaws.iter().map(describe).chain(notes.iter().map(ToString::to_string)) {
                 let _ = writeln!(out, "{} {line}", context.paint.strong(&format!("{exercise}/{mutant}:")));
             }
         }

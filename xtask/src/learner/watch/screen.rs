@@ -190,7 +190,7 @@ mod tests {
             lane_names: "ms  n1\n".to_owned(),
             events: "1  a\n2  b\n3  c\n4  d ◀\n".to_owned(),
             states: "\n".to_owned(),
-            verdict: "✗ Broken promise\n  It broke.\n".to_owned(),
+            verdict: "✗ Failed check\n  It broke.\n".to_owned(),
             ..Body::default()
         };
         let expected = [
@@ -200,7 +200,7 @@ mod tests {
             "3  c",
             "4  d ◀",
             "",
-            "✗ Broken promise",
+            "✗ Failed check",
             "  It broke.",
             "next:   edit a.rs",
             "n next   q quit",

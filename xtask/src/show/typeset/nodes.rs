@@ -142,12 +142,16 @@ mod tests {
         Place { medium, root: &scratch.0, page: "ch02/vote.md" }
     }
 
+    fn vote() -> Exercise {
+        Exercise { id: "vote".to_owned(), ..crate::course::stage::tests::staged() }
+    }
+
     #[test]
     fn an_empty_box_says_why_or_links_to_itself_on_the_site() {
         let scratch = Scratch::new("typeset-absence");
         scratch.write(lesson_plays::path("vote"), PLAYS);
         let place = place(Medium::Book, &scratch);
-        let boxes = || [puzzle(place, "vote/twice"), puzzles(place, "vote")];
+        let boxes = || [puzzle(place, "vote/twice"), puzzles(place, &vote())];
         let [single, all] = boxes().map(Result::unwrap);
         assert!(all.contains(WITHOUT_SOLUTIONS) && !single.contains("Twice"), "nobody is invited to a missing puzzle");
         scratch.write("course.toml", "site = 'https://example.org/ds'");
@@ -162,7 +166,7 @@ mod tests {
     fn without_nodes_a_reader_gets_the_tasks_and_only_commands_that_work() {
         let scratch = Scratch::new("typeset-nodes");
         scratch.write(lesson_plays::path("vote"), PLAYS);
-        let told = || puzzles(place(Medium::Terminal, &scratch), "vote").unwrap();
+        let told = || puzzles(place(Medium::Terminal, &scratch), &vote()).unwrap();
         assert_eq!(told(), "- **Twice.** They vote twice. Break by hand: *One wins*.\n");
         scratch.write("solutions/a.rs", "");
         assert!(told().contains("cargo xtask play vote --mutant votes_twice") && !told().contains("secret"));

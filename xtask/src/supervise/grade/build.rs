@@ -147,8 +147,8 @@ fn distribute<'a, 'c: 'a>(
     for entry in entries.filter(|entry| entry.is_compiled()) {
         let id = &entry.wanted.exercise.id;
         if let Some(warnings) = build_result.warnings.get(id) {
-            entry.warnings = advice::notes(&warnings.join("\n"), entry.text());
-            entry.warnings.push(source.with_relative_paths(&warnings_note(warnings)));
+            entry.warnings = advice::notes(&warnings.join("\n"), entry.text()).into_iter().map(Note::from).collect();
+            entry.warnings.push(NoteKind::Warnings.says(source.with_relative_paths(&warnings_note(warnings))));
         }
         match build_result.refused.remove(id) {
             Some(messages) => entry.compiler = source.with_relative_paths(messages.trim_end()),
@@ -158,7 +158,7 @@ fn distribute<'a, 'c: 'a>(
 }
 
 /// The first warnings. Code that is half written has many, and they must not push the verdict off the screen.
-fn warnings_note(warnings: &[String]) -> Note {
+fn warnings_note(warnings: &[String]) -> String {
     const SHOWN: usize = 2;
     let count = match warnings.len() {
         1 => "a warning".to_owned(),
@@ -167,7 +167,7 @@ fn warnings_note(warnings: &[String]) -> Note {
     };
     let shown = warnings[..warnings.len().min(SHOWN)].join("\n\n");
     let lines = shown.lines().map(|line| format!("\n{}", format!("  {line}").trim_end()));
-    NoteKind::Warnings.says(format!("rustc has {count}:\n{}", String::from_iter(lines)))
+    format!("rustc has {count}:\n{}", String::from_iter(lines))
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use super::{results, run};
 use crate::Context;
 use crate::course::found_runs::FoundRuns;
 use crate::course::target::Wanted;
-use crate::supervise::{self, Job, Outcome, Waiter, cause};
+use crate::supervise::{self, Job, Outcome, Waiter};
 
 /// The found runs of an exercise when its check begins. Only these can be fixed by that check, because another command
 /// may add a run meanwhile.

@@ -111,7 +111,7 @@ fn a_token_whose_run_is_gone_shows_the_failure_that_its_check_finds() {
     checkout.hand_in(&recorded::path("programs/c841401/wrong/lamport_clock.no_tick.rs"));
     let token = recorded::text(&recorded::path("tokens/c841401/token.txt"));
     let said = checkout.run(&["replay", &token]).exits(1).stdout;
-    assert!(said.starts_with(report::OLD_TOKEN) && said.contains(" steps are needed"), "{said}");
+    assert!(said.starts_with("This token was made by another version") && said.contains(" steps are needed"), "{said}");
     let mended = checkout.run(&["replay", &token, "--solutions"]).exits(0).stdout;
     assert!(mended.contains(WHOLE_CHECK) && mended.contains("Every run of the check keeps"), "{mended}");
 }

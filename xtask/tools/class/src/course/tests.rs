@@ -24,6 +24,7 @@ fn result(holds: bool) -> ExerciseResult {
         checks,
         stages: Vec::new(),
         compiler: String::new(),
+is_unreadable: false,
         notes: Vec::new(),
     }
 }

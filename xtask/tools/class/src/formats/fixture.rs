@@ -43,6 +43,7 @@ fn exercise(id: &str, status: ExerciseStatus, checks: Vec<CheckResult>) -> Exerc
         checks,
         stages: Vec::new(),
         compiler: String::new(),
+is_unreadable: false,
         notes: Vec::new(),
     }
 }
@@ -155,7 +156,7 @@ fn unlucky() -> Graded {
 
 fn empty() -> Graded {
     let mut rpc = exercise("flaky_rpc", ExerciseStatus::NotStarted, Vec::new());
-    rpc.notes.push("There is no file flaky_rpc.rs.".to_owned());
+    rpc.notes.push("There is no file flaky_rpc.rs.".into());
     let raft = graded("raft", [CheckStatus::NotImplemented; 3]);
     put_together("\t+1", Trust::Isolated, chapters(rpc, raft), Vec::new())
 }

@@ -332,7 +332,8 @@ impl Grader for Reader {
             checks: exercise.checks.iter().map(|one| CheckResult::new(&one.name, check, "")).collect(),
             stages: Vec::new(),
             compiler: String::new(),
-            notes: Vec::from_iter(notes),
+is_unreadable: false,
+            notes: Vec::from_iter(notes.map(Into::into)),
         };
         Ok(Verdict::new(Trust::Isolated, vec![result]))
     }

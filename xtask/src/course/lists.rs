@@ -87,7 +87,7 @@ fn of_lessons(context: &Context) -> Result<Vec<Listed>, Failure> {
     Ok(all)
 }
 
-/// The text of a chapter's page, with a list that says which exercises go further in `course`. `None` for other pages.
+/// The text of a chapter's page, with a list that says which exercises are optional in `course`. `None` for other pages.
 pub fn with_links(course: &Course, page: &str, markdown: &str) -> Option<String> {
     replaced(markdown, &links(course.chapters.iter().find(|chapter| course::page(chapter, None) == page)?))
 }
@@ -112,10 +112,10 @@ fn label(Exercise { id, title, .. }: &Exercise) -> String {
 
 fn links(chapter: &Chapter) -> String {
     let line = |(number, exercise): (usize, &Exercise)| {
-        let role = match exercise {
-            Exercise { warm_up: true, further: true, .. } => " (a warm-up)",
-            Exercise { further: true, .. } => " (optional)",
-            _ => "",
+        let role = match (chapter.requires(exercise), exercise.warm_up) {
+            (false, true) => " (a warm-up)",
+            (false, false) => " (optional)",
+            (true, _) => "",
         };
         format!("{number}. [`{}`]({}): {}{role}\n", exercise.id, course::page(chapter, Some(exercise)), exercise.title)
     };
@@ -300,7 +300,6 @@ mod tests {
             kind: None,
             types: vec!["One".to_owned(), "Other".to_owned()],
             further: false,
-            is_moved_by_route: false,
             needs: vec!["rustls".to_owned(), "prost".to_owned()],
             hints: Vec::new(),
             solved: String::new(),

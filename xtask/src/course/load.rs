@@ -120,7 +120,7 @@ impl Course {
                 consistent.map_err(|mistake| CourseError::new(root, file, mistake))?;
             }
         }
-        course.chapters.iter_mut().for_each(required::take_route);
+        course.chapters.iter_mut().for_each(required::drop_broken_route);
         Ok(course)
     }
 

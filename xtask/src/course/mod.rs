@@ -110,9 +110,9 @@ pub struct Chapter {
     pub title: String,
     /// The chapter's folder in `exercises/` and in `solutions/`.
     pub dir: String,
-    /// The ids of exercises with which the chapter also passes [outside a class](required).
+    /// The ids of the exercises that are required outside a class, if they differ. Read [`Chapter::required`] instead.
     #[serde(default)]
-    pub route: Vec<String>,
+    pub(crate) route: Vec<String>,
     /// The exercises, in the order in which they are best solved.
     #[serde(default, rename = "exercise")]
     pub exercises: Vec<Exercise>,
@@ -134,14 +134,11 @@ pub struct Exercise {
     /// The types that the learner's module has to offer, in the order in which the harness takes them.
     #[serde(default)]
     pub types: Vec<String>,
-    /// Whether the exercise goes further, so that its chapter passes without it. An instructor can [choose](required).
+    /// Whether the exercise is optional in a chapter without a route. Read [`Chapter::requires`] instead.
     #[serde(default)]
-    pub further: bool,
-    /// Whether [`further`](Exercise::further) is the opposite of what it is in a class, because of [`Chapter::route`].
-    #[serde(skip)]
-    pub is_moved_by_route: bool,
+    pub(crate) further: bool,
     /// Whether the exercise only eases the way into the course. Warm-ups come first for somebody who has begun nothing
-    /// else, and count nowhere unless they are named. It also has [`further`](Exercise::further).
+    /// else, and count nowhere unless they are named. It also has `further = true`.
     #[serde(default)]
     pub warm_up: bool,
     /// Whether it was added to a released course. `course.toml` says so. See [`Exercise::counts_only_if_named`].
@@ -259,20 +256,10 @@ pub fn exercise_dir(chapter: &str, exercise: &str) -> PathBuf {
 }
 
 impl Exercise {
-    /// Whether it is a warm-up that no instructor has made [`required`].
-    pub fn is_optional_warm_up(&self) -> bool {
-        self.warm_up && self.further
-    }
-
     /// Whether the exit status of `check`, and `grade` without an assignment, leave it out unless it is named. That keeps
     /// the results of work that was complete before the exercise existed.
     pub fn counts_only_if_named(&self) -> bool {
-        !self.is_required_in_a_class() && (self.warm_up || self.added_later)
-    }
-
-    /// Whether its chapter needs it if [`Chapter::route`] does not apply.
-    pub fn is_required_in_a_class(&self) -> bool {
-        self.further == self.is_moved_by_route
+        self.further && (self.warm_up || self.added_later)
     }
 
     /// The points of all its checks.

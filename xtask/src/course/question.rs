@@ -110,7 +110,7 @@ pub(crate) mod tests {
         let root = testkit::root();
         let ours = Course::without_choice(root).unwrap();
         for chapter in &ours.chapters {
-            for exercise in chapter.exercises.iter().filter(|it| !it.further || it.id == "fallacies") {
+            for exercise in chapter.required() {
                 assert!(Question::load(root, &exercise.id).unwrap().is_some(), "{}", exercise.id);
                 let page = fs::read_to_string(root.join(LESSONS).join(course::page(chapter, Some(exercise)))).unwrap();
                 assert!(page.contains(&format!("{{{{#question {}}}}}", exercise.id)), "{}", exercise.id);

@@ -1,10 +1,10 @@
-//! The exercises that a chapter needs in order to pass.
+//! The exercises that a chapter needs in order to pass. Every command gets them from [`Chapter::required`].
 //!
-//! Each `exercise.toml` says whether it is required. A chapter may also have a shorter [route](Chapter::route), and then
-//! passes in either way. A class has no such route: its students must never see a pass that `grade` does not give.
+//! That list is the chapter's `route` in `course.toml`, or else all its exercises without `further = true`. A class's copy
+//! is loaded without routes. Whatever passes a chapter for a class also passes it in a copy with a route.
 //!
-//! An instructor can choose other exercises. That choice is a file of its own, which the course does not have. So no new version of the course replaces it. It is
-//! in `harness/` because every release hands out, updates and publishes all of that folder.
+//! An instructor can choose other exercises. That choice is a file of its own, which the course does not have, so no new
+//! version replaces it. It is in `harness/` because every release hands out, updates and publishes all of that folder.
 
 use std::ops::Range;
 use std::path::Path;
@@ -15,7 +15,7 @@ use toml::Spanned;
 use super::{Chapter, Course, Exercise, LIMIT, checkout};
 use crate::system::settings::{self, Settings};
 
-/// The file with the choice, seen from the root. Without it, each `exercise.toml` decides.
+/// The file with the choice, seen from the root. Without it, the course decides.
 pub const FILE: &str = "harness/required.toml";
 
 /// What is said after every mistake in the file.
@@ -34,57 +34,56 @@ struct Choice {
 }
 
 impl Chapter {
-    /// Whether the chapter passes, given which exercises pass, by their ids.
-    pub fn passes(&self, passed: impl Fn(&str) -> bool) -> bool {
-        let needed = self.needed(&passed);
-        !needed.is_empty() && needed.iter().all(|exercise| passed(&exercise.id))
+    /// The exercises that the chapter requires in this copy of the course.
+    pub fn required(&self) -> impl Iterator<Item = &Exercise> {
+        self.exercises.iter().filter(|exercise| self.requires(exercise))
     }
 
-    /// The exercises that it requires of somebody who has passed none.
-    pub fn required(&self) -> impl Iterator<Item = &Exercise> {
+    /// Whether one of its exercises is [required](Chapter::required).
+    pub fn requires(&self, exercise: &Exercise) -> bool {
+        if self.route.is_empty() { !exercise.further } else { self.route.contains(&exercise.id) }
+    }
+
+    /// Whether one of its exercises is a warm-up that is not required.
+    pub fn is_optional_warm_up(&self, exercise: &Exercise) -> bool {
+        exercise.warm_up && !self.requires(exercise)
+    }
+
+    /// Whether the chapter passes, given which exercises pass, by their ids.
+    pub fn passes(&self, passed: impl Fn(&str) -> bool) -> bool {
+        all_pass(self.required(), &passed) || all_pass(self.required_without_route(), &passed)
+    }
+
+    /// The required exercises, or the others with which the chapter has passed.
+    pub(super) fn needed(&self, passed: impl Fn(&str) -> bool) -> Vec<&Exercise> {
+        let has_passed_with_others = self.passes(&passed) && !all_pass(self.required(), &passed);
+        if has_passed_with_others { self.required_without_route().collect() } else { self.required().collect() }
+    }
+
+    fn required_without_route(&self) -> impl Iterator<Item = &Exercise> {
         self.exercises.iter().filter(|exercise| !exercise.further)
     }
 
-    fn required_in_a_class(&self) -> impl Iterator<Item = &Exercise> {
-        self.exercises.iter().filter(|exercise| exercise.is_required_in_a_class())
-    }
-
-    /// Whether this copy accepts a route that a class does not.
-    fn has_two_ways(&self) -> bool {
-        self.exercises.iter().any(|exercise| exercise.is_moved_by_route)
-    }
-
-    /// What passes the chapter in this copy, in words. Only a chapter with a route needs them, because its list of
-    /// exercises can show just one way.
+    /// If the chapter has a route, says what its list of exercises can't show.
     pub(crate) fn rule(&self) -> Option<String> {
-        let required = in_words(self.required());
-        if self.has_two_ways() {
-            return Some(format!(
-                "**If you learn alone, the chapter passes with {required},** as this list shows. It also passes with \
-                 {}, and a class needs those unless its instructor has chosen others.",
-                in_words(self.required_in_a_class())
-            ));
-        }
-        (!self.route.is_empty()).then(|| format!("**The chapter passes with {required}.**"))
-    }
-
-    /// The exercises that it needs, given which pass. If it passes in two ways, these are of the way that lacks fewer.
-    pub fn needed(&self, passed: impl Fn(&str) -> bool) -> Vec<&Exercise> {
-        let in_a_class = Vec::from_iter(self.required_in_a_class());
-        let lacking = |way: &[&Exercise]| way.iter().filter(|exercise| !passed(&exercise.id)).count();
-        let route = Vec::from_iter(self.required());
-        if !in_a_class.is_empty() && lacking(&in_a_class) < lacking(&route) { in_a_class } else { route }
+        let others = in_words(self.required_without_route());
+        let rule = format!(
+            "The chapter also passes with {others}. A class's copy needs those, unless its instructor has chosen others."
+        );
+        (!self.route.is_empty()).then_some(rule)
     }
 }
 
+fn all_pass<'c>(exercises: impl Iterator<Item = &'c Exercise>, passed: impl Fn(&str) -> bool) -> bool {
+    let mut exercises = exercises.peekable();
+    exercises.peek().is_some() && exercises.all(|exercise| passed(&exercise.id))
+}
+
 impl Course {
-    /// The course without the chapters' [routes](Chapter::route).
+    /// The course without the chapters' routes.
     #[must_use]
     pub fn for_a_class(mut self) -> Course {
-        for exercise in self.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises) {
-            exercise.further = !exercise.is_required_in_a_class();
-            exercise.is_moved_by_route = false;
-        }
+        self.chapters.iter_mut().for_each(|chapter| chapter.route.clear());
         self
     }
 }
@@ -98,15 +97,15 @@ pub(crate) fn in_words<'c>(exercises: impl IntoIterator<Item = &'c Exercise>) ->
     }
 }
 
-/// What an instructor is told if their own copy, and so its book, has another rule than their class.
+/// What an instructor is told if their own copy requires other exercises than a handout.
 pub fn note_on_routes(course: &Course) -> Option<String> {
-    let chapter = course.chapters.iter().find(|chapter| chapter.has_two_ways())?;
+    let chapter = course.chapters.iter().find(|chapter| !chapter.route.is_empty())?;
     Some(format!(
-        "A book that is built here is for learning alone: it says that {} passes with {}. A handout and `grade` need {}. \
-         For a class, commit the file {FILE}, even an empty one, and then build the book.",
+        "This copy is set up for learning alone: in its book and its `grade`, {} passes with {}. A handout needs {}. \
+         For a class, list those as `required` in {FILE}, commit it, and then build the book.",
         chapter.id,
         in_words(chapter.required()),
-        in_words(chapter.required_in_a_class())
+        in_words(chapter.required_without_route())
     ))
 }
 
@@ -115,20 +114,14 @@ pub(crate) fn is_of_a_class(root: &Path) -> bool {
     [checkout::HANDOUT_LISTING, FILE].iter().any(|file| root.join(file).exists())
 }
 
-/// Makes the exercises of the chapter's route the required ones. An instructor may have removed one, and with it the route.
-pub(crate) fn take_route(chapter: &mut Chapter) {
-    let Chapter { route, exercises, .. } = chapter;
-    if route.is_empty() || !route.iter().all(|id| exercises.iter().any(|exercise| exercise.id == *id)) {
-        return;
-    }
-    for exercise in exercises {
-        let further = !route.contains(&exercise.id);
-        exercise.is_moved_by_route = exercise.further != further;
-        exercise.further = further;
+/// An instructor who removes an exercise of the chapter's route removes the route with it.
+pub(super) fn drop_broken_route(chapter: &mut Chapter) {
+    if !chapter.route.iter().all(|id| chapter.exercises.iter().any(|exercise| exercise.id == *id)) {
+        chapter.route.clear();
     }
 }
 
-/// Changes which exercises go [further](super::Exercise::further), if there is a choice at `path`.
+/// Changes what is required in a course [for a class](Course::for_a_class), if there is a choice at `path`.
 pub(crate) fn apply(path: &Path, course: &mut Course) -> Result<(), String> {
     match settings::read(path, LIMIT) {
         Ok(file) => choose(file, course),
@@ -210,20 +203,28 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_route_is_a_second_way_to_pass_except_in_a_class() {
-        let scratch = Scratch::new("route");
-        scratch.write("course.toml", COURSE.replace("dir = ", "route = ['second']\ndir = "));
-        let load = || Course::load(&scratch.0).unwrap();
-        assert_eq!(passes(&load()), [true, true]);
-        assert_eq!(load().chapters[0].needed(|_| false)[0].id, "second");
-        assert_eq!(passes(&load().for_a_class()), [true, false]);
-        scratch.write(checkout::HANDOUT_LISTING, "{}");
-        assert_eq!(passes(&load()), [true, false]);
-        scratch.write(FILE, SWAPPED);
-        assert_eq!(passes(&load()), [false, true]);
-        std::fs::remove_file(scratch.0.join(checkout::HANDOUT_LISTING)).unwrap();
-        scratch.write(FILE, "");
-        assert_eq!(passes(&load()), [true, false]);
+    fn each_kind_of_copy_requires_what_it_did_in_0_9_0() {
+        let on_a_route = COURSE.replace("dir = ", "route = ['second']\ndir = ");
+        let with_a_removed_exercise = on_a_route.replace("['second']", "['second', 'removed']");
+        let handout = (checkout::HANDOUT_LISTING, "{}");
+        for (files, required, passing) in [
+            (&[][..], "`second`", [true, true]),
+            (&[("course.toml", with_a_removed_exercise.as_str())], "`first`", [true, false]),
+            (&[handout], "`first`", [true, false]),
+            (&[handout, (FILE, SWAPPED)], "`second`", [false, true]),
+            (&[(FILE, "")], "`first`", [true, false]),
+            (&[(FILE, "required = ['first']")], "`first`", [true, false]),
+            (&[(FILE, "required = ['second']")], "`first` and `second`", [false, false]),
+        ] {
+            let scratch = Scratch::new("route");
+            scratch.write("course.toml", &on_a_route);
+            for (path, text) in files {
+                scratch.write(path, text);
+            }
+            let course = Course::load(&scratch.0).unwrap();
+            assert_eq!(in_words(course.chapters[0].required()), required, "{files:?}");
+            assert_eq!(passes(&course), passing, "{files:?}");
+        }
     }
 
     #[test]
@@ -233,13 +234,12 @@ pub(crate) mod tests {
         let load = || Course::load(&scratch.0).unwrap();
         let markers = "<!-- exercises: begin -->\n<!-- exercises: end -->\n";
         let page = || crate::course::lists::with_links(&load(), "ch01.md", markers).unwrap();
-        assert!(
-            page().contains("alone, the chapter passes with `second`,") && page().contains("also passes with `first`,")
-        );
-        assert!(note_on_routes(&load()).unwrap().contains("`grade` need `first`."));
-        for (choice, required) in [("", "`first`"), ("required = ['second']", "`first` and `second`")] {
+        let optional = || ["1 (optional)", "2 (optional)"].map(|entry| page().contains(entry));
+        assert!(optional() == [true, false] && page().contains("also passes with `first`."));
+        assert!(note_on_routes(&load()).unwrap().contains("A handout needs `first`."));
+        for (choice, expected) in [("", [false, true]), ("required = ['second']", [false, false])] {
             scratch.write(FILE, choice);
-            assert!(page().contains(&format!("The chapter passes with {required}.")) && !page().contains("alone"));
+            assert!(optional() == expected && !page().contains("also passes"));
             assert_eq!(note_on_routes(&load()), None);
         }
     }
@@ -250,6 +250,8 @@ pub(crate) mod tests {
         let passes = |ids: &[&str]| course.chapters[0].passes(|id| ids.contains(&id));
         assert!(passes(&["fallacies", "flaky_rpc"]) && passes(&["flaky_rpc", "chatty_reads", "moving_targets"]));
         assert!(!passes(&["fallacies", "chatty_reads", "moving_targets"]));
+        let needed = course.chapters[0].needed(|id| id != "fallacies");
+        assert_eq!(in_words(needed), "`flaky_rpc`, `chatty_reads` and `moving_targets`");
         let counts = |id| !course.exercise(id).unwrap().1.counts_only_if_named();
         assert_eq!(["fallacies", "chatty_reads"].map(counts), [false, true]);
     }

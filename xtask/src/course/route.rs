@@ -88,8 +88,7 @@ impl<'a> Route<'a> {
         self.progress.passed(id) || self.followed.is_some_and(|followed| followed.is_done(id, &self.progress))
     }
 
-    /// The exercises that the chapter requires of this learner. If it can pass in two ways, these are of the way in
-    /// which it passes, or else of the way that they are closer to.
+    /// The exercises that the chapter [requires](Chapter::required), or the others with which the learner has passed it.
     pub fn required<'c>(&self, chapter: &'c Chapter) -> Vec<&'c Exercise> {
         if self.chapter_passes(chapter) {
             chapter.needed(|id| self.passes(id))

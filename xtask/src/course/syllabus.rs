@@ -103,7 +103,7 @@ impl<'c> Syllabus<'c> {
         let is_taken_up = |chapter: &&Chapter| self.tasks().any(|task| task.chapter.id == chapter.id);
         let has = |id: &str| self.tasks().any(|task| task.exercise.id == id);
         let chapters: Vec<&Chapter> = course.chapters.iter().filter(is_taken_up).filter(|it| !it.passes(has)).collect();
-        let needed = chapters.iter().flat_map(|chapter| chapter.needed(has));
+        let needed = chapters.iter().flat_map(|chapter| chapter.required());
         let dropped: Vec<&Exercise> = needed.filter(|exercise| !has(&exercise.id)).collect();
         let (is, it) = match dropped.len() {
             0 => return None,

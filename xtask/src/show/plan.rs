@@ -97,7 +97,9 @@ impl<'a> Run<'a> {
         if self.is_of_one_exercise() {
             return results().next();
         }
-        let is_optional = |it: &ExerciseResult| self.context.course.exercise(&it.id).is_some_and(|(_, it)| it.further);
+        let is_optional = |it: &ExerciseResult| {
+            self.context.course.exercise(&it.id).is_some_and(|(chapter, it)| !chapter.requires(it))
+        };
         let failing = results().filter(|it| is_begun(it) && it.status != ExerciseStatus::Passed);
         let is_due =
             |it: &&ExerciseResult| !self.is_warm_up(it) || results().all(|it| self.is_warm_up(it) || !is_begun(it));
@@ -169,7 +171,7 @@ impl<'a> Run<'a> {
     }
 
     fn is_warm_up(&self, result: &ExerciseResult) -> bool {
-        self.context.course.exercise(&result.id).is_some_and(|(_, exercise)| exercise.is_optional_warm_up())
+        self.context.course.exercise(&result.id).is_some_and(|(chapter, it)| chapter.is_optional_warm_up(it))
     }
 }
 

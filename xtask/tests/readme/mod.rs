@@ -63,7 +63,7 @@ fn phrases_about_exercises(listed: &[(&Chapter, &Exercise)]) -> Vec<String> {
     let sum = |count: fn(&Chapter, &Exercise) -> usize| {
         in_digits(listed.iter().map(|(chapter, exercise)| count(chapter, exercise)).sum())
     };
-    let required = Vec::from_iter(listed.iter().map(|(_, exercise)| exercise).filter(|exercise| !exercise.further));
+    let required = Vec::from_iter(listed.iter().filter(|(chapter, it)| chapter.requires(it)).map(|(_, it)| it));
     let chapters = listed.chunk_by(|(one, _), (next, _)| one.id == next.id).count();
     vec![
         size(required.len(), required.iter().filter_map(|exercise| exercise.stages.last()?.lines).sum()),
@@ -112,8 +112,12 @@ fn the_table_has_each_exercise_that_we_add_and_the_optional_ones_in_italics() {
     let listed = listed(&readme, &course);
     for exercise in course.chapters.iter().flat_map(|chapter| &chapter.exercises) {
         let id = &exercise.id;
-        if listed.iter().any(|(_, it)| it.id == *id) {
-            assert_eq!(readme.contains(&format!("*`{id}`*")), exercise.further, "the italics of `{id}` in README.md");
+        if let Some((chapter, _)) = listed.iter().find(|(_, it)| it.id == *id) {
+            assert_eq!(
+                readme.contains(&format!("*`{id}`*")),
+                !chapter.requires(exercise),
+                "the italics of `{id}` in README.md"
+            );
         } else {
             assert!(!exercise.added_later, "`{id}` is `added_later`, so add it to the table of chapters in README.md");
         }
@@ -127,7 +131,9 @@ fn a_further_check_changes_a_count_but_an_instructors_own_exercise_does_not() {
     let before = missing(&readme, &context);
     let ours = listed(&readme, &context.course)[0].1.clone();
 
-    context.course.chapters[0].exercises.push(Exercise { id: "my_own".to_owned(), further: false, ..ours.clone() });
+    let mut own = context.course.chapters[1].required().next().unwrap().clone();
+    own.id = "my_own".to_owned();
+    context.course.chapters[1].exercises.push(own);
     assert_eq!(missing(&readme, &context), before);
 
     let mut exercises = context.course.chapters.iter_mut().flat_map(|chapter| &mut chapter.exercises);

@@ -94,12 +94,13 @@ impl<'a> Place<'a> {
     }
 
     fn exercise_label(&self, exercise: &Exercise) -> String {
-        if exercise.is_optional_warm_up() {
+        if self.chapter.is_optional_warm_up(exercise) {
             return "warm-up".to_owned();
         }
-        let counted = || self.chapter.exercises.iter().filter(|one| !one.is_optional_warm_up());
+        let counted = || self.chapter.exercises.iter().filter(|one| !self.chapter.is_optional_warm_up(one));
         let number = 1 + counted().take_while(|one| one.id != exercise.id).count();
-        format!("exercise {number} of {}{}", counted().count(), if exercise.further { ", optional" } else { "" })
+        let optional = if self.chapter.requires(exercise) { "" } else { ", optional" };
+        format!("exercise {number} of {}{optional}", counted().count())
     }
 }
 

@@ -37,7 +37,7 @@ impl Progress {
         Order { first, rest }
     }
 
-    /// Whether the exercise is among those that this learner [needs](Chapter::needed) for its chapter.
+    /// Whether the exercise is required, or is one of the others with which this learner has passed its chapter.
     pub fn needs(&self, chapter: &Chapter, exercise: &Exercise) -> bool {
         chapter.needed(|id| self.passed(id)).iter().any(|it| it.id == exercise.id)
     }
@@ -60,7 +60,7 @@ impl Progress {
     }
 
     fn has_begun_required(&self, chapter: &Chapter) -> bool {
-        chapter.exercises.iter().any(|it| (!it.further || it.is_required_in_a_class()) && self.is_begun(&it.id))
+        chapter.required().any(|it| self.is_begun(&it.id))
     }
 
     fn is_newcomer(&self, course: &Course) -> bool {

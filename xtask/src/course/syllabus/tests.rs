@@ -139,7 +139,6 @@ fn a_learner_who_has_passed_a_chapter_the_other_way_is_not_led_back_to_its_route
     let (scratch, mut context) = term();
     scratch.write("docs/syllabuses/way/week-01.toml", "exercise = [{ id = 'first' }]");
     context.course.chapters[0].exercises[0].further = true;
-    context.course.chapters[0].route = vec!["first".to_owned()];
     let is_led_to_it = |context: &Context| {
         let followed = Followed::of(context, &choice(Some("way"), None)).unwrap().unwrap();
         let mut progress = Progress::default();
@@ -149,7 +148,7 @@ fn a_learner_who_has_passed_a_chapter_the_other_way_is_not_led_back_to_its_route
         [followed.next(&progress).is_some(), !followed.syllabus.weeks[0].is_done(&progress), passed < all]
     };
     assert_eq!(is_led_to_it(&context), [true; 3], "a class does what its syllabus sets");
-    required::take_route(&mut context.course.chapters[0]);
+    context.course.chapters[0].route = vec!["first".to_owned()];
     assert_eq!(is_led_to_it(&context), [false; 3]);
 }
 
@@ -168,6 +167,6 @@ fn the_syllabus_alone_follows_the_route_of_the_course() {
     let mut context = Context::load().unwrap();
     context.course = Course::without_choice(&context.root).unwrap();
     let alone = Syllabus::load(&context, "alone").unwrap();
-    assert!(alone.tasks().all(|task| !task.exercise.further || task.exercise.warm_up));
+    assert!(alone.tasks().all(|task| task.chapter.requires(task.exercise) || task.exercise.warm_up));
     assert!(context.course.chapters.iter().flat_map(|chapter| &chapter.route).all(|id| alone.completes(id)));
 }

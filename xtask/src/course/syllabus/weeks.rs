@@ -114,10 +114,9 @@ impl<'c> Task<'c> {
         !self.is_done(progress) && !self.is_waived(progress)
     }
 
-    /// Whether only its chapter's [route](Chapter::route) needs it, and the learner has passed the chapter the other way.
+    /// Whether it is required, but the learner has passed its chapter with other exercises.
     pub(super) fn is_waived(&self, progress: &Progress) -> bool {
-        let is_only_on_the_route = !self.exercise.further && !self.exercise.is_required_in_a_class();
-        is_only_on_the_route && !self.is_done(progress) && self.chapter.passes(|id| progress.passed(id))
+        self.chapter.requires(self.exercise) && !progress.needs(self.chapter, self.exercise) && !self.is_done(progress)
     }
 
     /// How many of its stages have passed, and how many it has. An exercise without stages counts as one.

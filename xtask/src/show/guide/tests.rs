@@ -244,7 +244,6 @@ fn a_route_leads_through_its_warm_up_and_who_has_passed_the_other_way_is_not_sen
         let chapter = &mut learner.context.course.chapters[0];
         chapter.exercises[3].further = false;
         chapter.route = vec!["eight".to_owned(), "rpc".to_owned()];
-        crate::course::required::take_route(chapter);
         learner
     };
     let mut on_the_route = learner();

@@ -213,13 +213,13 @@ fn assignment(args: &GradeArgs, course: &Course) -> Result<Assignment, Failure> 
     }
 }
 
-/// Says why an exercise that a learner's own copy requires is not graded without an assignment.
+/// Says why an exercise that this copy requires is not graded without an assignment.
 fn left_out_of_the_route(course: &Course) -> Option<String> {
-    let mut on_a_route = course.chapters.iter().flat_map(|chapter| &chapter.route).filter_map(|id| course.exercise(id));
-    let (_, exercise) = on_a_route.find(|(_, exercise)| exercise.counts_only_if_named())?;
+    let mut required = course.chapters.iter().flat_map(|chapter| chapter.required());
+    let exercise = required.find(|exercise| exercise.counts_only_if_named())?;
     Some(format!(
-        "`{}` is not graded: it is optional in a class, and counting it would change the scores of earlier classes. To \
-         grade it, name it in an assignment, or require it in {}.",
+        "`{}` is not graded, because that would change the scores of earlier classes. So it does not help to pass its \
+         chapter here. To grade it, name it in an assignment, or require it in {}.",
         exercise.id,
         required::FILE
     ))

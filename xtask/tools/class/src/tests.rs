@@ -1,12 +1,12 @@
 //! What the tests of this crate share.
 
 use testkit::Scratch;
-use xtask::course::Course;
+use xtask::course::{Course, required};
 
 use crate::assignment::Assignment;
 
 /// A course of three exercises in two chapters.
-const COURSE: &str = r#"
+pub(crate) const COURSE: &str = r#"
 title = "A small course"
 budget = { schedule_ms = 1000, exercise_ms = 5000, memory_mib = 100, output_kib = 100, grade_s = 60 }
 
@@ -84,7 +84,13 @@ stage = [
 
 /// The course of these tests, with a warm-up and with `log`, which has stages.
 pub(crate) fn staged_course() -> Course {
+    staged_course_with("")
+}
+
+/// The same course, with this choice of what is required.
+pub(crate) fn staged_course_with(choice: &str) -> Course {
     let scratch = Scratch::new("staged-course");
+    scratch.write(required::FILE, choice);
     scratch.write("course.toml", format!("{COURSE}{STAGED}"));
     Course::load(&scratch.0).expect("the course of the tests is one")
 }

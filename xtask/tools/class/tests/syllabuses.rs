@@ -124,7 +124,12 @@ fn sets_what_it_requires(syllabus: &Path) {
     course.chapters.retain(|chapter| !chapter.exercises.is_empty());
     for chapter in course.chapters.iter().filter(|it| it.exercises.iter().any(|it| is_whole.contains_key(&it.id))) {
         for exercise in chapter.exercises.iter().filter(|exercise| !exercise.warm_up) {
-            assert_eq!(is_whole.contains_key(&exercise.id), !exercise.further, "set, and required: {}", exercise.id);
+            assert_eq!(
+                is_whole.contains_key(&exercise.id),
+                chapter.requires(exercise),
+                "set, and required: {}",
+                exercise.id
+            );
         }
     }
     let passed = course.chapters.iter().filter(|chapter| chapter.passes(|id| is_whole.get(id) == Some(&true))).count();

@@ -1,5 +1,5 @@
 use super::*;
-use crate::tests::{course, part, staged_course};
+use crate::tests::{course, part, staged_course, staged_course_with};
 
 fn read(text: &str) -> Result<Assignment, String> {
     Assignment::parse("hw.toml", text, &course()).map_err(|error| error.to_string())
@@ -204,19 +204,18 @@ fn the_fingerprint_changes_with_the_stage_of_a_part() {
 
 #[test]
 fn the_warm_up_counts_only_where_it_is_named() {
-    let mut course = staged_course();
+    let course = staged_course();
     assert!(Assignment::whole_course(&course).set("warm_up").is_none());
     let named = Assignment::parse("hw.toml", "[[exercise]]\nid = \"warm_up\"", &course).unwrap();
     assert_eq!(named.set("warm_up").map(|set| set.points), Some(3.0));
-    course.chapters[3].exercises[0].further = false;
+    let course = staged_course_with("required = ['warm_up']");
     assert!(Assignment::whole_course(&course).set("warm_up").is_some(), "its chapter could never pass");
 }
 
 #[test]
 fn what_goes_further_counts_like_any_other_exercise() {
-    let mut further = course();
-    further.chapters[0].exercises[1].further = true;
-    assert_eq!(Plan::of(&Assignment::whole_course(&further)), Plan::of(&Assignment::whole_course(&course())));
+    let further = staged_course_with("optional = ['second']");
+    assert_eq!(Plan::of(&Assignment::whole_course(&further)), Plan::of(&Assignment::whole_course(&staged_course())));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 use report::{CheckResult, CheckStatus, Points};
 
 use super::*;
-use crate::tests::course;
+use crate::tests::{COURSE, course};
 use crate::work::{Verdict, VerdictRecord};
 
 const HOMEWORK: &str =
@@ -58,6 +58,16 @@ fn a_chapter_of_which_only_a_part_was_set_is_not_passed() {
     let chapters = chapters(&whole([true, true, true]), &course(), &homework(), 0);
     assert_eq!(chapters.len(), 1, "chapters of which nothing was set are left out");
     assert!(!chapters[0].passed);
+}
+
+#[test]
+fn a_route_passes_a_chapter_unless_the_copy_belongs_to_a_class() {
+    let scratch = testkit::Scratch::new("graded-route");
+    scratch.write("course.toml", COURSE.replacen("dir = ", "route = ['second']\ndir = ", 1));
+    let passes = || chapters(&whole([true; 3]), &Course::load(&scratch.0).unwrap(), &homework(), 0)[0].passed;
+    assert!(passes());
+    scratch.write(required::FILE, "");
+    assert!(!passes());
 }
 
 #[test]

@@ -51,13 +51,14 @@ impl Chapter {
 
     /// Whether the chapter passes, given which exercises pass, by their ids.
     pub fn passes(&self, passed: impl Fn(&str) -> bool) -> bool {
-        all_pass(self.required(), &passed) || all_pass(self.required_without_route(), &passed)
+        all_pass(&self.needed(&passed), &passed)
     }
 
     /// The required exercises, or the others with which the chapter has passed.
     pub(super) fn needed(&self, passed: impl Fn(&str) -> bool) -> Vec<&Exercise> {
-        let has_passed_with_others = self.passes(&passed) && !all_pass(self.required(), &passed);
-        if has_passed_with_others { self.required_without_route().collect() } else { self.required().collect() }
+        let required = Vec::from_iter(self.required());
+        let others = Vec::from_iter(self.required_without_route());
+        if all_pass(&others, &passed) && !all_pass(&required, &passed) { others } else { required }
     }
 
     fn required_without_route(&self) -> impl Iterator<Item = &Exercise> {
@@ -67,16 +68,13 @@ impl Chapter {
     /// If the chapter has a route, says what its list of exercises can't show.
     pub(crate) fn rule(&self) -> Option<String> {
         let others = in_words(self.required_without_route());
-        let rule = format!(
-            "The chapter also passes with {others}. A class's copy needs those, unless its instructor has chosen others."
-        );
-        (!self.route.is_empty()).then_some(rule)
+        (!self.route.is_empty())
+            .then(|| format!("The chapter also passes with {others}, which a class needs by default."))
     }
 }
 
-fn all_pass<'c>(exercises: impl Iterator<Item = &'c Exercise>, passed: impl Fn(&str) -> bool) -> bool {
-    let mut exercises = exercises.peekable();
-    exercises.peek().is_some() && exercises.all(|exercise| passed(&exercise.id))
+fn all_pass(exercises: &[&Exercise], passed: impl Fn(&str) -> bool) -> bool {
+    !exercises.is_empty() && exercises.iter().all(|exercise| passed(&exercise.id))
 }
 
 impl Course {
@@ -192,12 +190,10 @@ pub(crate) mod tests {
         ["first", "second"].map(|solved| course.chapters[0].passes(|id| id == solved))
     }
 
-    fn chosen(choice: Option<&str>) -> Result<[bool; 2], String> {
+    fn chosen(choice: &str) -> Result<[bool; 2], String> {
         let scratch = Scratch::new("required");
         scratch.write("course.toml", COURSE);
-        if let Some(text) = choice {
-            scratch.write(FILE, text);
-        }
+        scratch.write(FILE, choice);
         assert_eq!(passes(&Course::without_choice(&scratch.0).unwrap()), [true, false]);
         Course::load(&scratch.0).map(|course| passes(&course)).map_err(|error| error.to_string())
     }
@@ -210,6 +206,7 @@ pub(crate) mod tests {
         for (files, required, passing) in [
             (&[][..], "`second`", [true, true]),
             (&[("course.toml", with_a_removed_exercise.as_str())], "`first`", [true, false]),
+            (&[("course.toml", COURSE)], "`first`", [true, false]),
             (&[handout], "`first`", [true, false]),
             (&[handout, (FILE, SWAPPED)], "`second`", [false, true]),
             (&[(FILE, "")], "`first`", [true, false]),
@@ -235,7 +232,7 @@ pub(crate) mod tests {
         let markers = "<!-- exercises: begin -->\n<!-- exercises: end -->\n";
         let page = || crate::course::lists::with_links(&load(), "ch01.md", markers).unwrap();
         let optional = || ["1 (optional)", "2 (optional)"].map(|entry| page().contains(entry));
-        assert!(optional() == [true, false] && page().contains("also passes with `first`."));
+        assert!(optional() == [true, false] && page().contains("also passes with `first`,"));
         assert!(note_on_routes(&load()).unwrap().contains("A handout needs `first`."));
         for (choice, expected) in [("", [false, true]), ("required = ['second']", [false, false])] {
             scratch.write(FILE, choice);
@@ -267,9 +264,7 @@ pub(crate) mod tests {
 
     #[test]
     fn a_choice_changes_what_a_chapter_needs_and_a_wrong_one_is_told_with_its_line() {
-        assert_eq!([chosen(None), chosen(Some(""))], [Ok([true, false]), Ok([true, false])]);
-        assert_eq!(chosen(Some(SWAPPED)), Ok([false, true]));
-        assert_eq!(chosen(Some("required = [\"second\"]")), Ok([false, false]));
+        assert_eq!(chosen(SWAPPED), Ok([false, true]));
         for (choice, expected) in [
             ("\nrequired = [\"secnod\"]", "line 2: There is no exercise `secnod`.\n\nDid you mean second?"),
             ("optional = [\"ch01\"]", "line 1: There is no exercise `ch01`."),
@@ -278,7 +273,7 @@ pub(crate) mod tests {
             (&"#".repeat(2 << 20), "it is too large: a TOML file of the course has at most 1 MiB."),
             ("require = [\"first\"]", "unknown field `require`"),
         ] {
-            let told = chosen(Some(choice)).unwrap_err();
+            let told = chosen(choice).unwrap_err();
             assert!(told.contains("required.toml can't be used") && told.contains(expected), "{told}");
             assert!(told.ends_with(ADVICE), "{told}");
         }

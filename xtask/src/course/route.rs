@@ -90,11 +90,8 @@ impl<'a> Route<'a> {
 
     /// The exercises that the chapter [requires](Chapter::required), or the others with which the learner has passed it.
     pub fn required<'c>(&self, chapter: &'c Chapter) -> Vec<&'c Exercise> {
-        if self.chapter_passes(chapter) {
-            chapter.needed(|id| self.passes(id))
-        } else {
-            chapter.needed(|id| self.progress.passed(id))
-        }
+        let passes = self.chapter_passes(chapter);
+        chapter.needed(|id| if passes { self.passes(id) } else { self.progress.passed(id) })
     }
 
     /// Whether the exercise is [required](Route::required).

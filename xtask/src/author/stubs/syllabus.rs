@@ -43,7 +43,7 @@ pub(super) fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
         return Ok(Vec::new());
     }
     // Read again, for the `lines` that were just written. An instructor's choice must not change a count.
-    let context = Context { course: Course::without_choice(&context.root)?.for_a_class(), ..context.clone() };
+    let context = Context { course: Course::without_choice(&context.root)?, ..context.clone() };
     let listed = |name: &String| {
         let table = table(&context, &Syllabus::load(&context, name)?)?;
         lists::listed(&context, context.root.join(SYLLABUSES).join(format!("{name}.md")), |_| table.clone())

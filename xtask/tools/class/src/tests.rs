@@ -1,7 +1,7 @@
 //! What the tests of this crate share.
 
 use testkit::Scratch;
-use xtask::course::{Course, required};
+use xtask::course::Course;
 
 use crate::assignment::Assignment;
 
@@ -46,13 +46,20 @@ dir = "ch03-three"
 
 /// The course of these tests.
 pub(crate) fn course() -> Course {
+    load(&[("course.toml", COURSE)])
+}
+
+/// The course that has these files, by their paths.
+pub(crate) fn load(files: &[(&str, &str)]) -> Course {
     let scratch = Scratch::new("course");
-    scratch.write("course.toml", COURSE);
+    for (path, text) in files {
+        scratch.write(path, text);
+    }
     Course::load(&scratch.0).expect("the course of the tests is one")
 }
 
 /// A chapter for [`COURSE`]: a warm-up, and an exercise whose checks are not listed in the order of its stages.
-const STAGED: &str = r#"
+pub(crate) const STAGED: &str = r#"
 [[chapter]]
 id = "ch04"
 title = "Four"
@@ -84,15 +91,7 @@ stage = [
 
 /// The course of these tests, with a warm-up and with `log`, which has stages.
 pub(crate) fn staged_course() -> Course {
-    staged_course_with("")
-}
-
-/// The same course, with this choice of what is required.
-pub(crate) fn staged_course_with(choice: &str) -> Course {
-    let scratch = Scratch::new("staged-course");
-    scratch.write(required::FILE, choice);
-    scratch.write("course.toml", format!("{COURSE}{STAGED}"));
-    Course::load(&scratch.0).expect("the course of the tests is one")
+    load(&[("course.toml", &format!("{COURSE}{STAGED}"))])
 }
 
 /// An assignment of `log`, with these further lines.

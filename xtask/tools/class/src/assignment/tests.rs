@@ -1,5 +1,5 @@
 use super::*;
-use crate::tests::{course, part, staged_course, staged_course_with};
+use crate::tests::{COURSE, STAGED, course, load, part, staged_course};
 
 fn read(text: &str) -> Result<Assignment, String> {
     Assignment::parse("hw.toml", text, &course()).map_err(|error| error.to_string())
@@ -208,14 +208,15 @@ fn the_warm_up_counts_only_where_it_is_named() {
     assert!(Assignment::whole_course(&course).set("warm_up").is_none());
     let named = Assignment::parse("hw.toml", "[[exercise]]\nid = \"warm_up\"", &course).unwrap();
     assert_eq!(named.set("warm_up").map(|set| set.points), Some(3.0));
-    let course = staged_course_with("required = ['warm_up']");
+    let course =
+        load(&[("course.toml", &[COURSE, STAGED].concat()), ("harness/required.toml", "required = ['warm_up']")]);
     assert!(Assignment::whole_course(&course).set("warm_up").is_some(), "its chapter could never pass");
 }
 
 #[test]
 fn what_goes_further_counts_like_any_other_exercise() {
-    let further = staged_course_with("optional = ['second']");
-    assert_eq!(Plan::of(&Assignment::whole_course(&further)), Plan::of(&Assignment::whole_course(&staged_course())));
+    let further = load(&[("course.toml", COURSE), ("harness/required.toml", "optional = ['second']")]);
+    assert_eq!(Plan::of(&Assignment::whole_course(&further)), Plan::of(&Assignment::whole_course(&course())));
 }
 
 #[test]

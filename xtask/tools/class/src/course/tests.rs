@@ -1,7 +1,7 @@
 use report::{CheckResult, CheckStatus, Points};
 
 use super::*;
-use crate::tests::{COURSE, course};
+use crate::tests::{COURSE, course, load};
 use crate::work::{Verdict, VerdictRecord};
 
 const HOMEWORK: &str =
@@ -62,12 +62,10 @@ fn a_chapter_of_which_only_a_part_was_set_is_not_passed() {
 
 #[test]
 fn a_route_passes_a_chapter_unless_the_copy_belongs_to_a_class() {
-    let scratch = testkit::Scratch::new("graded-route");
-    scratch.write("course.toml", COURSE.replacen("dir = ", "route = ['second']\ndir = ", 1));
-    let passes = || chapters(&whole([true; 3]), &Course::load(&scratch.0).unwrap(), &homework(), 0)[0].passed;
-    assert!(passes());
-    scratch.write(required::FILE, "");
-    assert!(!passes());
+    let on_a_route = COURSE.replacen("dir = ", "route = ['second']\ndir = ", 1);
+    let passes = |files| chapters(&whole([true; 3]), &load(files), &homework(), 0)[0].passed;
+    let files = [("course.toml", on_a_route.as_str()), (required::FILE, "")];
+    assert!(passes(&files[..1]) && !passes(&files));
 }
 
 #[test]

@@ -211,7 +211,10 @@ impl BoundPromise {
         let note = format!(
             "{old_token}, and its run can't be found for sure. Its whole check was run instead, with seed {seed}."
         );
-        CheckRun { note: Some(NoteKind::OldToken.says(note)), ..self.examine(exercise, Options { seed, ..Options::default() }, on_progress) }
+        CheckRun {
+            note: Some(NoteKind::OldToken.says(note)),
+            ..self.examine(exercise, Options { seed, ..Options::default() }, on_progress)
+        }
     }
 
     /// Carries out a task.
@@ -232,7 +235,9 @@ impl BoundPromise {
             CheckTask::Recheck(_) => found_runs::recheck(exercise, token, on_progress),
             CheckTask::Witness(_) if source.runs.is_surely_kept(token) => Ok(of_source(Finding::Holds)),
             // All versions in which a learner can save a token generate the same runs, so the digest is ignored.
-            CheckTask::Witness(_) => source.replay(exercise, &source.with_current_digest(token), on_progress).map(of_source),
+            CheckTask::Witness(_) => {
+                source.replay(exercise, &source.with_current_digest(token), on_progress).map(of_source)
+            }
             _ => {
                 // A play may come with a note on how far it is judged.
                 let replayed = match play::is_play(token) {
@@ -315,7 +320,10 @@ impl BoundPromise {
             }
             tell::check_report(self.name, &context, check_run)
         });
-        let note = note.into_iter().chain(reported.note).reduce(|one, next| report::Note { text: format!("{one} {next}"), ..one });
+        let note = note
+            .into_iter()
+            .chain(reported.note)
+            .reduce(|one, next| report::Note { text: format!("{one} {next}"), ..one });
         CheckReport { result: CheckResult { schedules, ..reported.result }, note }
     }
 

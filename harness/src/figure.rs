@@ -49,9 +49,9 @@ fn draw(exercise: &Exercise) -> Result<Chart, String> {
     let figure = exercise.figure.as_ref().ok_or_else(|| format!("`{}` has no figure", exercise.id))?;
     match panics::watch(figure) {
         (Some(drawn), _) => drawn,
-        (None, panics) => Err(panics
-            .first()
-            .map_or("your code panicked".to_owned(), |it| format!("your code panicked: {it}"))),
+        (None, panics) => {
+            Err(panics.first().map_or("your code panicked".to_owned(), |it| format!("your code panicked: {it}")))
+        }
     }
 }
 

@@ -169,7 +169,11 @@ pub(crate) fn undrawn_result(check: &str, context: &Context, check_run: &CheckRu
         },
         Finding::Panicked(panic, failure) => {
             let violation = panic_violation(panic);
-            told(plain(CheckStatus::Panicked, &violation.happened).because(Reason::Panic(panic.clone())), &violation, failure)
+            told(
+                plain(CheckStatus::Panicked, &violation.happened).because(Reason::Panic(panic.clone())),
+                &violation,
+                failure,
+            )
         }
         Finding::Broken(violation, failure) => {
             let reason = violation.names_a_layer.then_some(Reason::InALayer);
@@ -255,7 +259,8 @@ fn with_drawings(mut result: CheckResult, context: &Context, subject: &Subject, 
         ..in_words(context, shown)
     };
     if context.medium.width.is_some() {
-        example.screen = Screen { shorter_diagrams: diagrams, held: subject.below_the_diagram(context.titles, width), ..screen };
+        example.screen =
+            Screen { shorter_diagrams: diagrams, held: subject.below_the_diagram(context.titles, width), ..screen };
     }
     with_page(result, context, (trace, &readable), report)
 }
@@ -387,8 +392,13 @@ mod tests {
         let schedule =
             RunId::Drawn { seed: 1, index: 0, crashes: Vec::new(), kept: None, digest: 0, lowered: Vec::new() };
         let failure = Failure { schedule, entries: Vec::new(), entries_before: 0, trace };
-        let context =
-            Context { chapter: "ch01", exercise: "toy", titles: Titles::default(), whole: false, medium: Medium { stories: None, width } };
+        let context = Context {
+            chapter: "ch01",
+            exercise: "toy",
+            titles: Titles::default(),
+            whole: false,
+            medium: Medium { stories: None, width },
+        };
         check_report("check", &context, CheckRun::of((finding(failure), 1))).result
     }
 
@@ -442,8 +452,7 @@ mod tests {
         let events = ["asks", "answers", "goes on"].map(|text| trace.note(0, Lane(0), Tone::Plain, text));
         let failure =
             Failure { schedule: RunId::Spelled(String::new()), entries: Vec::new(), entries_before: 0, trace };
-        let drawn =
-            Subject::of(&Violation::default().at(events[1]), &failure).whole(Some(80)).to_plain();
+        let drawn = Subject::of(&Violation::default().at(events[1]), &failure).whole(Some(80)).to_plain();
         assert!(drawn.contains("answers ◀") && drawn.contains("goes on"), "{drawn}");
     }
 

@@ -91,8 +91,7 @@ fn broken_in(
 ) -> Vec<StoryRule> {
     let (mut violation, mut failure) = failure(end_ms);
     before(&mut violation, &mut failure);
-    let mut story =
-        Story { title: Some("A node tells".to_owned()), ..Story::new(&violation, &failure, 78) };
+    let mut story = Story { title: Some("A node tells".to_owned()), ..Story::new(&violation, &failure, 78) };
     after(&mut story);
     story.flaws().into_iter().map(|(rule, _)| rule).collect()
 }

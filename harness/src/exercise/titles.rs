@@ -21,7 +21,8 @@ pub struct Titles {
 impl Titles {
     /// The title of a check, or of a sentence that a violation names.
     pub fn of(self, name: &str) -> String {
-        let given = self.chapter.titles.iter().find(|(exercise, check, _)| *exercise == self.exercise && *check == name);
+        let given =
+            self.chapter.titles.iter().find(|(exercise, check, _)| *exercise == self.exercise && *check == name);
         given.map_or_else(|| sentence(name), |(_, _, title)| (*title).to_owned())
     }
 

@@ -105,7 +105,8 @@ fn answer_for_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, 
         Outcome::Panicked(panic) | Outcome::NotImplemented(panic) => (None, panic_ending(panic)),
     };
     let is_whole = end.0 == EndKind::Bound;
-    let judged = is_whole.then(|| PromiseResult { name: token.check.clone(), words: exercise.titles.of(&token.check), broken });
+    let judged =
+        is_whole.then(|| PromiseResult { name: token.check.clone(), words: exercise.titles.of(&token.check), broken });
     let answer = Answer {
         until_ms: trace.events.last().map_or(0, |last| last.at_us / 1_000),
         end: Some(End { kind: end.0, words: end.1 }),

@@ -46,7 +46,8 @@ impl OtherBreach {
     pub fn note(&self, titles: Titles, width: usize) -> Text {
         let which =
             self.stage.map_or_else(|| "another promise".to_owned(), |stage| format!("a promise of stage {stage}"));
-        let words = format!("The step with this mark breaks {which}, “{}”: {}.", titles.of(self.promise), self.happened);
+        let words =
+            format!("The step with this mark breaks {which}, “{}”: {}.", titles.of(self.promise), self.happened);
         let mut text = Text::default();
         for (index, line) in render::explain::in_lines(&words, width.saturating_sub(2)).into_iter().enumerate() {
             text.line().push(Style::Fault, format!("{} {line}", if index == 0 { '!' } else { ' ' }));

@@ -159,7 +159,10 @@ mod tests {
     #[test]
     fn only_a_file_of_the_learner_is_quoted() {
         let lines = |panic| excerpt(&panic, 200).lines.len();
-        assert_eq!([panic_at("src/lib.rs"), panic_at("harness/src/lib.rs"), Panic::of_payload(&"")].map(lines), [3, 1, 1]);
+        assert_eq!(
+            [panic_at("src/lib.rs"), panic_at("harness/src/lib.rs"), Panic::of_payload(&"")].map(lines),
+            [3, 1, 1]
+        );
     }
 
     #[test]

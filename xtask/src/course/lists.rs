@@ -57,7 +57,8 @@ pub fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
     for chapter in context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty()) {
         let harness = context.root.join("harness").join(&chapter.id);
         all.push(listed(context, harness.join("Cargo.toml"), |manifest| features(chapter, manifest, false))?);
-        let library = modules(chapter, false) + "\n" + &table(chapter) + &stages(&context.root, chapter) + &titles(chapter);
+        let library =
+            modules(chapter, false) + "\n" + &table(chapter) + &stages(&context.root, chapter) + &titles(chapter);
         all.push(listed(context, harness.join("src/lib.rs"), |_| library.clone())?);
         for folder in ["exercises", "solutions"] {
             let package = context.root.join(folder).join(&chapter.dir);

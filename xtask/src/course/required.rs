@@ -99,7 +99,7 @@ pub(crate) fn in_words<'c>(exercises: impl IntoIterator<Item = &'c Exercise>) ->
 pub fn note_on_routes(course: &Course) -> Option<String> {
     let chapter = course.chapters.iter().find(|chapter| !chapter.route.is_empty())?;
     Some(format!(
-        "This copy is set up for learning alone: in its book and its `grade`, {} passes with {}. A handout needs {}. \
+        "This copy is set up for learning alone: in its book, {} passes with {}. A handout and `grade` need {}. \
          For a class, list those as `required` in {FILE}, commit it, and then build the book.",
         chapter.id,
         in_words(chapter.required()),

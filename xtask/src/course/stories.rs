@@ -81,7 +81,7 @@ mod tests {
             checks,
             stages: Vec::new(),
             compiler: String::new(),
-is_unreadable: false,
+            is_unreadable: false,
             notes: Vec::new(),
         };
         let id = "ch01".to_owned();

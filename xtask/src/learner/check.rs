@@ -65,8 +65,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         let notes = habits::edited_solutions(context, &request);
         notes.iter().for_each(|note| meter.note(&show::note(context.paint, note)));
     }
-    let Graded { summary, ungraded, .. } =
-        work.grade_and_go_on(context, &meter, is_led.then_some(&earlier))?;
+    let Graded { summary, ungraded, .. } = work.grade_and_go_on(context, &meter, is_led.then_some(&earlier))?;
     meter.clear();
     if is_led {
         // A check of the whole course mentions the prints of an exercise only once.

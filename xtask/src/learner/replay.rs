@@ -60,11 +60,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
             let diagram = work.map(|work| work.into_diagram(context, &meter)).transpose()?.flatten();
             meter.clear();
             let diagram = diagram.map_or_else(String::new, |it| format!("\n{}", context.paint.text(&it, "  ")));
-            format!(
-                "{}: {}\n{diagram}\n{what} keeps the promise now.\n",
-                exercise.id,
-                check.title()
-            )
+            format!("{}: {}\n{diagram}\n{what} keeps the promise now.\n", exercise.id, check.title())
         }
         Some(check) => show::story(context, exercise, check),
         None => show::details(context, exercise),

@@ -92,12 +92,7 @@ fn verdict_list(paint: Paint, exercise: &ExerciseResult) -> String {
 /// A promise with its verdict. It gets no tick if its own check holds, but another check has seen it break.
 fn promise_line(paint: Paint, exercise: &ExerciseResult, check: &CheckResult) -> String {
     if check.holds() && is_broken_elsewhere(exercise, check) {
-        return format!(
-            "  {} {}{}\n",
-            paint.fault("!"),
-            check.title(),
-            paint.fault("  broken in another check")
-        );
+        return format!("  {} {}{}\n", paint.fault("!"), check.title(), paint.fault("  broken in another check"));
     }
     format!("  {} {}{}\n", check_mark(paint, check), check.title(), check_state(paint, check))
 }

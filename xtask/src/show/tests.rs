@@ -40,7 +40,7 @@ fn broken() -> ExerciseResult {
         checks: vec![check],
         stages: Vec::new(),
         compiler: String::new(),
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     }
 }

@@ -53,8 +53,7 @@ fn nodes<L: ByteLog, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<S
 }
 
 fn assemble(nodes: Nodes<Serving>) -> Exercise {
-    Exercise::from_node_table("ch10", "own_store", nodes, table(), world::playground())
-        .with_store(world::redis::STORE)
+    Exercise::from_node_table("ch10", "own_store", nodes, table(), world::playground()).with_store(world::redis::STORE)
 }
 
 const WITHOUT_FAULTS: &str = "the_layers_work_without_faults";

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use report::{Panic, Text};
 use report::token::Lowered;
+use report::{Panic, Text};
 use sim::crash_point::CrashPoint;
 use sim::{EventId, Lane, NodeId, Seed, Trace};
 

@@ -144,7 +144,7 @@ impl SmallCourse {
             checks,
             stages: Vec::new(),
             compiler: text(),
-is_unreadable: false,
+            is_unreadable: false,
             notes: Vec::new(),
         };
         let chapter = ChapterResult { id: text(), title: text(), passed: false, exercises: vec![result] };

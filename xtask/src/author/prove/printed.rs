@@ -89,7 +89,11 @@ fn case<'a>(context: &Context, collection: &'a Collection<'_>, proof: &Proven, p
         };
         // The test may have other values than the short run, but it breaks the same promise.
         let of_short_run = caught.short.iter().flat_map(|short| {
-            short.counterexample.iter().map(|it| it.happened.clone()).chain([collection.exercise.title_of(short.promise())])
+            short
+                .counterexample
+                .iter()
+                .map(|it| it.happened.clone())
+                .chain([collection.exercise.title_of(short.promise())])
         });
         Some((mutant, token, [message.clone()].into_iter().chain(of_short_run).collect()))
     });

@@ -103,10 +103,7 @@ fn of_mutant(exercise: &Exercise, mutant: &Mutant, contract: &Contract, outcome:
             describe(check)
         )
     });
-    let cited = outcome
-        .checks
-        .iter()
-        .filter_map(|check| check.counterexample.as_ref()?.fine_print.as_deref());
+    let cited = outcome.checks.iter().filter_map(|check| check.counterexample.as_ref()?.fine_print.as_deref());
     let unknown = cited.filter(|title| contract.item(title).is_none());
     early
         .into_iter()

@@ -42,7 +42,7 @@ pub(crate) fn summary(exercise: &str, checks: &[(&str, CheckStatus)]) -> Summary
         checks,
         stages: Vec::new(),
         compiler: String::new(),
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     };
     let chapter = ChapterResult { id: "ch01".to_owned(), title: String::new(), passed: false, exercises: vec![result] };

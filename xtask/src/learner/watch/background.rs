@@ -14,8 +14,8 @@ use report::Summary;
 use super::model::View;
 use super::{Shown, Watch};
 use crate::show::deep;
-use crate::supervise::grade::deep::{Control, Coverage, DeepCheck, Ending};
 use crate::supervise::grade::Graded;
+use crate::supervise::grade::deep::{Control, Coverage, DeepCheck, Ending};
 use crate::system::interrupt;
 use crate::{Context, Failure};
 

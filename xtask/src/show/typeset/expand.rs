@@ -260,7 +260,8 @@ impl<'a> Lessons<'a> {
     }
 
     fn puzzles(&self, place: nodes::Place<'_>, id: &str) -> Result<Part<'a>, String> {
-        let (_, exercise) = self.course.and_then(|course| course.exercise(id)).ok_or_else(|| format!("there is no exercise `{id}`"))?;
+        let (_, exercise) =
+            self.course.and_then(|course| course.exercise(id)).ok_or_else(|| format!("there is no exercise `{id}`"))?;
         nodes::puzzles(place, exercise).map(|markdown| Part::Markdown(Some(Element::Puzzles), markdown))
     }
 

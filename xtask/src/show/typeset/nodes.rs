@@ -6,7 +6,6 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-
 use super::medium::{Medium, numbered};
 use crate::course::Exercise;
 use crate::course::lesson_plays::{self, LessonPlays, Puzzle};

@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-
 use super::links::Scope;
 use super::medium::Medium;
 use super::prose::list_item;

@@ -12,7 +12,9 @@ use crate::course::Layers;
 pub(crate) fn name_both_layers(layers: &Layers, check: &mut CheckResult) {
     let [log, store] = [&layers.log, &layers.store].map(|id| format!("{id}.rs"));
     let is_named = match &check.reason {
-        Some(Reason::Panic(Panic { place: Some(place), .. })) => [&log, &store].iter().any(|it| place.file.ends_with(*it)),
+        Some(Reason::Panic(Panic { place: Some(place), .. })) => {
+            [&log, &store].iter().any(|it| place.file.ends_with(*it))
+        }
         reason => *reason == Some(Reason::InALayer),
     };
     let Some(reason) = reason(check).filter(|_| !is_named) else { return };
@@ -65,7 +67,8 @@ mod tests {
         let selection = target::select(&course, &[id.to_owned()]).unwrap();
         let wanted = &selection.chapters[0].exercises[0];
         let counterexample = Some(Counterexample { happened: message.to_owned(), ..Counterexample::default() });
-        let checks = vec![CheckResult { counterexample, reason, ..CheckResult::new(wanted.checks[0], status, message) }];
+        let checks =
+            vec![CheckResult { counterexample, reason, ..CheckResult::new(wanted.checks[0], status, message) }];
         let outcome = Outcome { checks, fault: fault.map(str::to_owned), ..Outcome::default() };
         result_with_checks(wanted, "", true, outcome).checks.remove(0)
     }

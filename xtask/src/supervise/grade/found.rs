@@ -2,7 +2,7 @@
 //! and every later check makes it, until the code passes.
 
 use report::found::{FoundRun, Rerun};
-use report::{Note, NoteKind, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Summary};
+use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Note, NoteKind, Summary};
 
 use super::read::Entry;
 use super::request::Request;
@@ -48,7 +48,10 @@ impl Due {
 
 /// Stores what has failed and what is fixed, and returns the note on that, if there is one.
 pub(super) fn record(found: &FoundRuns, failed: &[(String, Rerun)], fixed: &[FoundRun]) -> Option<Note> {
-    let note = || NoteKind::FoundRun.says("A run beyond the usual ones has failed, so every check now repeats it until your code passes.");
+    let note = || {
+        NoteKind::FoundRun
+            .says("A run beyond the usual ones has failed, so every check now repeats it until your code passes.")
+    };
     found.record(failed, fixed).map(Note::from).or_else(|| (!failed.is_empty()).then(note))
 }
 

@@ -3,7 +3,9 @@
 use std::fs::File;
 use std::io::ErrorKind::NotFound;
 
-use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Note, Points, StageResult, Summary};
+use report::{
+    ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Note, Points, StageResult, Summary,
+};
 
 use super::read::{Chapters, Entry};
 use super::{blame, notes};

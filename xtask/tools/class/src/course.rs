@@ -76,7 +76,6 @@ impl Backend for ThisCourse {
             submissions::entries(&args.submissions, &course)?
         };
         let exercises: Vec<String> = assignment.exercises.iter().map(|set| set.id.clone()).collect();
-        let left_out = args.assignment.is_none().then(|| left_out_of_the_route(&course)).flatten();
         let seeds = assignment.fingerprint();
         let plan = Plan::of(&assignment);
         let known = Rc::new((course, assignment));
@@ -90,7 +89,7 @@ impl Backend for ThisCourse {
             exercises,
             plan,
             assignment: seeds,
-            notes: listing.notes.into_iter().chain(left_out).collect(),
+            notes: listing.notes,
         })
     }
 
@@ -211,18 +210,6 @@ fn assignment(args: &GradeArgs, course: &Course) -> Result<Assignment, Failure> 
         Some(file) => Assignment::load(file, course),
         None => Ok(Assignment::whole_course(course)),
     }
-}
-
-/// Says why an exercise that this copy requires is not graded without an assignment.
-fn left_out_of_the_route(course: &Course) -> Option<String> {
-    let mut required = course.chapters.iter().flat_map(|chapter| chapter.required());
-    let exercise = required.find(|exercise| exercise.counts_only_if_named())?;
-    Some(format!(
-        "`{}` is not graded, because that would change the scores of earlier classes. So it does not help to pass its \
-         chapter here. To grade it, name it in an assignment, or require it in {}.",
-        exercise.id,
-        required::FILE
-    ))
 }
 
 fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) -> Submission {

@@ -39,7 +39,7 @@ pub(crate) fn verdict(exercise: &str, source: &Source) -> Verdict {
         checks: vec![CheckResult::new("a_promise", held, "line one\nline \u{1F980} \"two\"")],
         stages: Vec::new(),
         compiler: String::new(),
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     };
     Verdict::new(Trust::Isolated, vec![result])

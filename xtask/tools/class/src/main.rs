@@ -2,7 +2,10 @@
 
 fn main() -> std::process::ExitCode {
     match xtask::Context::load() {
-        Ok(context) => class::command::main(&class::course::ThisCourse(context)),
+        Ok(context) => {
+            let context = xtask::Context { course: context.course.for_a_class(), ..context };
+            class::command::main(&class::course::ThisCourse(context))
+        }
         Err(failure) => {
             eprintln!("{failure}");
             xtask::Exit::BadQuestion.into()

@@ -342,7 +342,8 @@ impl Graded {
         for check in view.hidden.iter_mut().flat_map(|hidden| checks(&mut hidden.chapters)) {
             if hidden == Visibility::Hidden {
                 let message = if check.holds() { "" } else { STORY_IS_HIDDEN };
-                *check = CheckResult { title: check.title.take(), ..CheckResult::new(&check.name, check.status, message) };
+                *check =
+                    CheckResult { title: check.title.take(), ..CheckResult::new(&check.name, check.status, message) };
                 continue;
             }
             (check.page, check.replay, check.printed) = (None, None, String::new());

@@ -63,7 +63,7 @@ mod tests {
             checks,
             stages: Vec::new(),
             compiler: String::new(),
-is_unreadable: false,
+            is_unreadable: false,
             notes: Vec::new(),
         };
         vec![ChapterResult { id: "ch01".to_owned(), title: String::new(), passed: false, exercises: vec![exercise] }]

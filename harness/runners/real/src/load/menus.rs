@@ -120,7 +120,13 @@ async fn send_requests(
     Ok(history)
 }
 
-fn check_history(client: &dyn Client, timing_promises: &[&str], titles: Titles, history: &[TimedRealFact], totals: &str) -> Verdict {
+fn check_history(
+    client: &dyn Client,
+    timing_promises: &[&str],
+    titles: Titles,
+    history: &[TimedRealFact],
+    totals: &str,
+) -> Verdict {
     let (Some(verdicts), _) = panics::watch(|| client.judge(history, timing_promises)) else {
         return Verdict::Undecided(format!("this run is too large for the checkers ({totals}). Try fewer --kills."));
     };

@@ -1,7 +1,7 @@
 use report::{CheckResult, CheckStatus, Points};
 
 use super::*;
-use crate::tests::{COURSE, course, load};
+use crate::tests::course;
 use crate::work::{Verdict, VerdictRecord};
 
 const HOMEWORK: &str =
@@ -24,7 +24,7 @@ fn result(holds: bool) -> ExerciseResult {
         checks,
         stages: Vec::new(),
         compiler: String::new(),
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     }
 }
@@ -59,14 +59,6 @@ fn a_chapter_of_which_only_a_part_was_set_is_not_passed() {
     let chapters = chapters(&whole([true, true, true]), &course(), &homework(), 0);
     assert_eq!(chapters.len(), 1, "chapters of which nothing was set are left out");
     assert!(!chapters[0].passed);
-}
-
-#[test]
-fn a_route_passes_a_chapter_unless_the_copy_belongs_to_a_class() {
-    let on_a_route = COURSE.replacen("dir = ", "route = ['second']\ndir = ", 1);
-    let passes = |files| chapters(&whole([true; 3]), &load(files), &homework(), 0)[0].passed;
-    let files = [("course.toml", on_a_route.as_str()), (required::FILE, "")];
-    assert!(passes(&files[..1]) && !passes(&files));
 }
 
 #[test]

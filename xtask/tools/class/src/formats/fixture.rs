@@ -43,7 +43,7 @@ fn exercise(id: &str, status: ExerciseStatus, checks: Vec<CheckResult>) -> Exerc
         checks,
         stages: Vec::new(),
         compiler: String::new(),
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     }
 }

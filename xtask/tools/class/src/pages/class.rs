@@ -218,7 +218,7 @@ impl<'a> Exercise<'a> {
                     let stage = stages::of_check(result, &check.name);
                     self.checks.push(Check {
                         name: &check.name,
-title: check.title(),
+                        title: check.title(),
                         stage,
                         seen: 0,
                         fails: BTreeMap::new(),

@@ -119,7 +119,7 @@ pub fn exercise(id: &str, title: &str, checks: Vec<CheckResult>, compiler: Strin
         checks,
         stages: Vec::new(),
         compiler,
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     }
 }

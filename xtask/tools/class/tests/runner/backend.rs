@@ -205,7 +205,7 @@ fn verdict(exercise: &str, earned: u32) -> Verdict {
         checks: vec![CheckResult::new("a_promise", check, format!("{earned} of 10"))],
         stages: Vec::new(),
         compiler: String::new(),
-is_unreadable: false,
+        is_unreadable: false,
         notes: Vec::new(),
     };
     Verdict::new(Trust::Isolated, vec![result])

@@ -332,7 +332,7 @@ impl Grader for Reader {
             checks: exercise.checks.iter().map(|one| CheckResult::new(&one.name, check, "")).collect(),
             stages: Vec::new(),
             compiler: String::new(),
-is_unreadable: false,
+            is_unreadable: false,
             notes: Vec::from_iter(notes.map(Into::into)),
         };
         Ok(Verdict::new(Trust::Isolated, vec![result]))

@@ -223,7 +223,9 @@ fn a_failure_of_check_opens_where_it_broke_on_its_page_and_just_before_that_in_p
 
     // The short run has numbers of its own, so only the whole run is told in the words of the result.
     let token = failure.replay.expect("a failure has a token");
-    for (args, told) in [(&[&token, "--whole"][..], happened), (&[&token], "timestamps keep growing after a crash".to_owned())] {
+    for (args, told) in
+        [(&[&token, "--whole"][..], happened), (&[&token], "timestamps keep growing after a crash".to_owned())]
+    {
         let server = work.play(args);
         enter(&browser, &server);
         browser.sees("#notice", "A promise breaks in the next step");

@@ -176,7 +176,7 @@ fn grade_check(
             }
             RunProgress::Drawing => return reporter.send(&Frame::Drawing),
             RunProgress::Schedule(so_many) => schedules.update(so_many),
-            RunProgress::Situations(so_many) => states.update(so_many),
+            RunProgress::States(so_many) => states.update(so_many),
             RunProgress::Aside => {}
         }
         if last.elapsed() > ALIVE_EVERY {

@@ -90,10 +90,10 @@ pub struct Place {
 /// A [`Fact`] of a real node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RealFact {
-    /// See [`Fact::Asked`].
-    Asked(Bytes),
-    /// See [`Fact::Told`].
-    Told(Bytes),
+    /// See [`Fact::Request`].
+    Request(Bytes),
+    /// See [`Fact::Output`].
+    Output(Bytes),
     /// See [`Fact::Shows`].
     Shows(Bytes),
     /// See [`Fact::Heard`].
@@ -264,7 +264,7 @@ struct PendingEntry<X: Workload> {
     node: NodeId,
     ask: X::Ask,
     due_ms: u64,
-    /// Whether the entry is [implied](Workload::played).
+    /// Whether the entry is [implied](Workload::with_implied_entries).
     is_implied: bool,
     /// Whether somebody waits for the entry's result.
     is_awaited: bool,
@@ -279,7 +279,7 @@ impl<X: Workload> TypedClient<X> {
     /// made again.
     fn add_entries_from(&mut self, first: usize) {
         self.pending.retain(|entry| !entry.is_implied);
-        for (index, entry) in X::played(&self.schedule).entries.iter().enumerate().skip(first) {
+        for (index, entry) in X::with_implied_entries(&self.schedule).entries.iter().enumerate().skip(first) {
             if let Entry::Ask { node, ask, at_ms } = entry {
                 let is_implied = index >= self.schedule.entries.len();
                 let node = *node;
@@ -318,7 +318,7 @@ impl<X: Workload> TypedClient<X> {
             clock_ms: 0,
             on_arrival: false,
             node,
-            sight: RealFact::Asked(request.clone()),
+            sight: RealFact::Request(request.clone()),
         });
         due.push(Due::Ask(node, request));
         entry.is_awaited = false;
@@ -376,8 +376,8 @@ impl<X: Workload> Client for TypedClient<X> {
 
     fn words(&self, before: Option<&Bytes>, sight: &RealFact) -> Vec<(Tone, String)> {
         match sight {
-            RealFact::Asked(request) => vec![(Tone::Plain, request.read::<X::Input>().to_string())],
-            RealFact::Told(answer) => vec![(Tone::Good, answer.read::<X::Output>().to_string())],
+            RealFact::Request(request) => vec![(Tone::Plain, request.read::<X::Input>().to_string())],
+            RealFact::Output(answer) => vec![(Tone::Good, answer.read::<X::Output>().to_string())],
             RealFact::Shows(view) => X::news(before.map(Bytes::read).as_ref(), &view.read()),
             RealFact::Heard(..) | RealFact::Crashed => Vec::new(),
         }
@@ -421,8 +421,8 @@ fn record_fact<X: Workload>(history: &mut History<X>, timed_fact: &TimedRealFact
         history.facts.push(TimedFact { at_us, clock_ms, on_arrival, node, event, fact });
     };
     match sight {
-        RealFact::Asked(request) => push(Fact::Asked(request.read())),
-        RealFact::Told(answer) => push(Fact::Told(answer.read())),
+        RealFact::Request(request) => push(Fact::Request(request.read())),
+        RealFact::Output(answer) => push(Fact::Output(answer.read())),
         RealFact::Shows(_) if size_of::<X::View>() == 0 => {}
         RealFact::Shows(view) => push(Fact::Shows(view.read())),
         RealFact::Heard(from, message) => push(Fact::Heard { from: *from, message: message.read() }),

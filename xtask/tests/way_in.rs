@@ -7,7 +7,7 @@ use std::process::Command;
 use report::Summary;
 use xtask::author::prove::specimen;
 use xtask::course::progress::Progress;
-use xtask::course::syllabus::choice::Choice;
+use xtask::course::syllabus::choice::ChosenSyllabus;
 use xtask::course::syllabus::{Followed, Guide};
 use xtask::course::{chapter_page, checkout, stub};
 use xtask::system::lock::Lock;
@@ -97,7 +97,7 @@ fn few_words_lead_from_the_readme_to_the_first_point_of_the_short_way() {
 }
 
 fn short_way(context: &Context) -> Followed<'_> {
-    Followed::of(context, &Choice { name: Some("short".to_owned()), week: None }).unwrap().unwrap()
+    Followed::of(context, &ChosenSyllabus { name: Some("short".to_owned()), week: None }).unwrap().unwrap()
 }
 
 #[test]

@@ -92,4 +92,41 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("lamport_clock", "every_event_gets_its_stamp", "Every event gets its timestamp"),
+        ("lamport_clock", "time_goes_on_at_every_node", "Of two events of a node, the later one has the greater time"),
+        ("lamport_clock", "a_crash_does_not_turn_time_back", "A node's timestamps keep growing after a crash"),
+        ("lamport_clock", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+        ("vector_clock", "every_event_gets_its_stamp", "Every event gets its timestamp"),
+        ("vector_clock", "what_happened_before_is_smaller", "If an event happened before another, its vector is smaller"),
+        ("vector_clock", "what_is_smaller_happened_before", "An event with a smaller vector happened before the other"),
+        ("vector_clock", "a_vector_names_only_those_it_knows", "A vector has entries only for nodes that it knows of"),
+        ("vector_clock", "a_crash_forgets_nothing", "A node's vectors keep growing after a crash"),
+        ("vector_clock", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+        ("hybrid_clock", "every_event_gets_its_stamp", "Every event gets its timestamp"),
+        ("hybrid_clock", "stamps_are_sorted_by_time_and_count", "Timestamps are sorted by time and count"),
+        ("hybrid_clock", "a_clock_that_misbehaves_does_not_turn_time_back", "Timestamps grow even if the wall clock stops or jumps"),
+        ("hybrid_clock", "the_time_is_about_right", "The time in a timestamp stays close to the wall clocks"),
+        ("hybrid_clock", "the_far_future_is_refused", "A message with a timestamp too far in the future is refused"),
+        ("hybrid_clock", "a_crash_does_not_turn_time_back", "A node's timestamps keep growing after a crash"),
+        ("hybrid_clock", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+        ("mutual_exclusion", "delays_and_pauses_let_nobody_in", "Mutual exclusion holds despite delays and pauses"),
+        ("mutual_exclusion", "duplicates_let_nobody_in", "Mutual exclusion holds despite duplicate messages"),
+        ("mutual_exclusion", "a_request_that_was_heard_of_goes_first", "A node enters only after the earlier requests that it knew of"),
+        ("mutual_exclusion", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+        ("snapshot", "the_balance_is_that_at_the_cut", "A node reports the balance that it had at its cut"),
+        ("snapshot", "one_message_a_link_is_enough", "A snapshot costs at most one message per link"),
+        ("snapshot", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+    ],
+    about_crashes: &[
+        ("lamport_clock", "a_crash_does_not_turn_time_back"),
+        ("vector_clock", "a_crash_forgets_nothing"),
+        ("hybrid_clock", "a_crash_does_not_turn_time_back"),
+        ("clock_sync", "the_earlier_promises_hold_through_crashes"),
+    ],
+};
 // exercises: end

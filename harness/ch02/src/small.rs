@@ -119,7 +119,7 @@ impl<X: Stamping> Monitor<X> for Stamps<X::Stamp> {
     /// Replaces the positions of stamps by their events.
     fn explain(violation: Violation, history: &[Seen<'_, X>]) -> Violation {
         let is_a_stamp = |observed: &&Seen<'_, X>| match observed.fact {
-            Fact::Told(answer) => matches!(X::event_answer(answer.clone()), Some(EventAnswer::Stamped(..))),
+            Fact::Output(answer) => matches!(X::event_answer(answer.clone()), Some(EventAnswer::Stamped(..))),
             _ => false,
         };
         let event = |position: &EventId| Some(history.iter().filter(is_a_stamp).nth(position.0 as usize)?.event);
@@ -141,12 +141,12 @@ pub(crate) struct AllStamped {
 impl<X: Stamping> Monitor<X> for AllStamped {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.is_answered()?;
                 self.open = X::requested_event(request).map(|(event, _)| (node, event));
                 self.is_in_flight = self.open == Some((node, Event::Sent(LAST_MESSAGE)));
             }
-            Fact::Told(answer) => {
+            Fact::Output(answer) => {
                 let Some(EventAnswer::Stamped(event, stamp)) = X::event_answer(answer.clone()) else { return Ok(()) };
                 if self.open.take_if(|open| *open == (node, event)).is_some() {
                     return Ok(());
@@ -195,7 +195,7 @@ impl<X: Stamping> Monitor<X> for AllStamped {
     fn explain(violation: Violation, history: &[Seen<'_, X>]) -> Violation {
         let mut rule = AllStamped::default();
         let before = history.iter().take_while(|observed| rule.see(observed.node, observed.fact).is_ok());
-        let Some(asked) = before.filter(|observed| matches!(observed.fact, Fact::Asked(_))).last() else {
+        let Some(asked) = before.filter(|observed| matches!(observed.fact, Fact::Request(_))).last() else {
             return violation;
         };
         let is_shown_elsewhere = rule.open.is_some() && history.last().is_some_and(|last| last.node != asked.node);

@@ -193,7 +193,7 @@ pub(crate) fn step<X: Stamping>(request: &Ask<X::Input>, history: &History<X>) -
 /// A question about up to two of the last stamps.
 fn question_about_latest_stamps<X: Stamping>(history: &History<X>, random: &mut Random) -> X::Input {
     let answers = history.facts.iter().rev().filter_map(|observed| match &observed.fact {
-        Fact::Told(answer) => X::event_answer(answer.clone()),
+        Fact::Output(answer) => X::event_answer(answer.clone()),
         _ => None,
     });
     let mut stamps = Vec::new();
@@ -324,7 +324,7 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         let mut traffic = Traffic { is_complete: true, ..Traffic::of(history) };
         let earlier = history.facts.iter().take_while(|observed| !matches!(observed.fact, Fact::Interrupted));
         let last =
-            earlier.filter(|observed| matches!(observed.fact, Fact::Told(_))).last().map(|observed| observed.event);
+            earlier.filter(|observed| matches!(observed.fact, Fact::Output(_))).last().map(|observed| observed.event);
         traffic.given.retain(|given| Some(given.at) <= last);
         traffic
     }
@@ -334,12 +334,12 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         let Moment { at_ms, clock_ms, on_arrival, at } = moment;
         let crashes = &mut self.crashes[node.index()];
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 let after = self.given.len();
                 let requested = X::requested_event(request);
                 self.asked.extend(requested.map(|(event, to)| RequestedEvent { node, event, to, after }));
             }
-            Fact::Told(answer) => match X::event_answer(answer.clone()) {
+            Fact::Output(answer) => match X::event_answer(answer.clone()) {
                 Some(EventAnswer::Stamped(event, stamp)) => {
                     let crashes = *crashes;
                     self.given.push(StampedEvent { node, event, stamp, crashes, at_ms, clock_ms, on_arrival, at });
@@ -460,12 +460,12 @@ pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
     named: impl IntoIterator<Item = NodeId>,
     read: impl Fn(&X::Output) -> Option<T>,
 ) -> Result<(T, EventId), Violation> {
-    let TimedFact { node, at_us, event, fact: Fact::Asked(request), .. } = &history.facts[question] else {
+    let TimedFact { node, at_us, event, fact: Fact::Request(request), .. } = &history.facts[question] else {
         unreachable!("it is a question")
     };
     let later = history.facts[question + 1..].iter().filter(|observed| observed.node == *node);
     let mut answers = later.map_while(|observed| match &observed.fact {
-        Fact::Told(answer) => Some((answer, observed)),
+        Fact::Output(answer) => Some((answer, observed)),
         _ => None,
     });
     let violation = |actual| {

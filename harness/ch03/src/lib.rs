@@ -93,6 +93,35 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("unique_ids", "a_long_life_breaks_no_promise", "Every promise holds with many requests and many restarts"),
+        ("exactly_once", "a_crash_of_the_server_repeats_nothing", "A deposit takes effect at most once, despite server crashes"),
+        ("exactly_once", "a_restarted_client_asks_for_something_new", "A request after a client's restart is a new deposit"),
+        ("exactly_once", "what_is_kept_stays_small", "The data on each node's disk stays small"),
+        ("exactly_once", "calm_weather_costs_few_messages", "Without faults, few messages are sent"),
+        ("gossip_broadcast", "a_value_is_delivered_once", "A value is delivered once, and requests get correct answers"),
+        ("gossip_broadcast", "a_crash_takes_no_value_back", "A value survives crashes once its origin has delivered it"),
+        ("gossip_broadcast", "there_is_silence_when_all_is_said", "Idle nodes send few messages"),
+        ("gossip_broadcast", "fast_and_not_too_many_messages", "With Aim::Fast, latency and message count stay within bounds"),
+        ("gossip_broadcast", "few_messages_and_not_too_slow", "With Aim::Frugal, latency and message count stay within bounds"),
+        ("causal_broadcast", "no_answer_comes_before_its_question", "A message is delivered only after all its causes"),
+    ],
+    about_crashes: &[
+        ("unique_ids", "a_crash_breaks_no_promise"),
+        ("unique_ids", "a_crash_and_a_wrong_clock_break_no_promise"),
+        ("exactly_once", "a_crash_of_the_server_repeats_nothing"),
+        ("exactly_once", "what_was_answered_survives_every_crash"),
+        ("exactly_once", "a_restarted_client_asks_for_something_new"),
+        ("exactly_once", "the_earlier_promises_hold_through_crashes"),
+        ("gossip_broadcast", "a_crash_takes_no_value_back"),
+        ("gossip_broadcast", "the_earlier_promises_hold_through_crashes"),
+        ("causal_broadcast", "the_earlier_promises_hold_through_crashes"),
+    ],
+};
 // exercises: end
 
 /// The first few items in words, and how many more there are. The report of a failure has no room for a long list.

@@ -103,4 +103,28 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("primary_backup", "a_request_does_not_cost_the_whole_store", "The primary does not send the whole store for each request"),
+        ("primary_backup", "it_serves_again_after_the_last_fault", "A stable view serves in time after the last fault"),
+        ("quorum_register", "writes_at_the_same_time_are_told_apart", "All readers see concurrent writes in the same order"),
+        ("quorum_register", "a_write_comes_after_all_that_were_over", "A write is ordered after all writes that finished before it"),
+        ("quorum_register", "what_one_reader_saw_no_later_reader_unsees", "A read never returns an older value than an earlier read"),
+        ("quorum_register", "an_answer_counts_for_its_own_question_only", "A late reply is not counted for another request or round"),
+        ("linearizability", "the_first_order_that_fits_may_be_the_wrong_one", "The checker tries other orders when its first choice fails"),
+        ("linearizability", "operations_that_touch_overlap", "A return and a call at the same time count as overlapping"),
+        ("linearizability", "small_histories_are_judged_as_trying_every_order_would", "Small histories get the same verdict as a brute-force search"),
+        ("dynamo_quorum", "a_put_outlives_any_one_node", "An answered put survives the permanent loss of any one node"),
+        ("dynamo_quorum", "other_nodes_hand_everything_over", "A node that is not a home of a key hands its data over"),
+    ],
+    about_crashes: &[
+        ("quorum_register", "what_was_acknowledged_survives_crashes"),
+        ("quorum_register", "the_earlier_promises_hold_through_crashes"),
+        ("dynamo_quorum", "the_earlier_promises_hold_through_crashes"),
+        ("lost_disk", "the_earlier_promises_hold_through_crashes"),
+    ],
+};
 // exercises: end

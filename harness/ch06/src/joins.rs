@@ -45,10 +45,17 @@ pub fn name(replica: usize) -> NodeId {
 }
 
 /// A list of steps, starting from copies that nobody has changed.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Script<C>(pub Vec<Step<C>>);
+#[derive(Clone, Serialize, Deserialize)]
+pub struct StepList<C>(pub Vec<Step<C>>);
 
-impl<C: Abridge + fmt::Display> fmt::Display for Script<C> {
+/// The digest of a token has this text.
+impl<C: fmt::Debug> fmt::Debug for StepList<C> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.debug_tuple("Script").field(&self.0).finish()
+    }
+}
+
+impl<C: Abridge + fmt::Display> fmt::Display for StepList<C> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let steps: Vec<(usize, &Step<C>)> = (1..).zip(&self.0).collect();
         let numbered = |(index, step): &(usize, &Step<C>)| format!("({index}) {step}");
@@ -97,7 +104,7 @@ pub fn with_repetitions<C: Clone + fmt::Debug + 'static>(
 pub fn scripts<C: Clone + fmt::Debug + 'static>(
     index: u64,
     change: impl Strategy<Value = (C, u64)> + 'static,
-) -> BoxedStrategy<Script<C>> {
+) -> BoxedStrategy<StepList<C>> {
     // The first 20 cases have few replicas, so that a common mistake gets a short report. Later, every fifth has all.
     let replicas = if index >= 20 && index.is_multiple_of(5) { REPLICAS } else { FEW };
     let step = |(replica, (change, times))| Step::Change { replica, change, times };
@@ -108,12 +115,12 @@ pub fn scripts<C: Clone + fmt::Debug + 'static>(
     // At most 20 steps, and five more changes below. The counters' large amounts rely on that to fit in 63 bits.
     let steps = proptest::collection::vec(any, 2..=4 + (index as usize).min(16));
     if replicas == FEW {
-        return steps.prop_map(Script).boxed();
+        return steps.prop_map(StepList).boxed();
     }
     // All five replicas make a change, and the first one hears of them all.
     let gather = move |(first, rest): (Vec<(C, u64)>, Vec<Step<C>>)| {
         let joins = (1..REPLICAS).map(|from| Step::Join { into: 0, from });
-        Script(first.into_iter().enumerate().map(step).chain(joins).chain(rest).collect())
+        StepList(first.into_iter().enumerate().map(step).chain(joins).chain(rest).collect())
     };
     (proptest::collection::vec(change, REPLICAS), steps).prop_map(gather).boxed()
 }
@@ -127,7 +134,7 @@ pub struct Knowledge {
     pub before: Vec<BTreeSet<usize>>,
 }
 
-impl<C> Script<C> {
+impl<C> StepList<C> {
     /// Works out which replica knows of which changes.
     pub fn knowledge(&self) -> Knowledge {
         let mut known = vec![BTreeSet::new(); REPLICAS];
@@ -217,11 +224,11 @@ impl LawOfJoins {
 }
 
 /// Plays a script with a learner's type.
-pub type Play<C, V> = fn(&Script<C>) -> Outcome<V>;
+pub type Play<C, V> = fn(&StepList<C>) -> Outcome<V>;
 
 /// Plays a script with copies of `T`.
 pub fn play<T: Clone + fmt::Debug + Default + PartialEq, C, V>(
-    script: &Script<C>,
+    script: &StepList<C>,
     change: impl Fn(&mut T, NodeId, &C),
     join: impl Fn(&mut T, &T),
     value: impl Fn(&T) -> V,
@@ -285,7 +292,7 @@ pub const DIFFERENT: &str = "two copies are joined that are not equal (`==`) and
 /// Checks that joins of the copies after a script are commutative, associative and idempotent.
 pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
     play: &Play<C, V>,
-    script: &Script<C>,
+    script: &StepList<C>,
     evidence: &mut Evidence,
 ) -> Verdict {
     let known = script.knowledge().known;
@@ -337,7 +344,7 @@ mod tests {
     fn a_long_row_of_steps_is_abridged_only_as_far_as_it_counts_on() {
         let step = |guest| Step::Change { replica: 0, change: Add(guest), times: 1 };
         assert_eq!(
-            Script((3..=9).chain([11, 12]).map(step).collect()).to_string(),
+            StepList((3..=9).chain([11, 12]).map(step).collect()).to_string(),
             "three copies, and then: (1) n1: add 3; (2) n1: add 4; and so on up to (7) n1: add 9; (8) n1: add 11; (9) n1: add 12"
         );
     }
@@ -345,7 +352,7 @@ mod tests {
     /// Plays with sets of numbers, which grow; `join` is how they are joined.
     fn played(join: fn(&mut BTreeSet<u8>, &BTreeSet<u8>)) -> Outcome<usize> {
         let change = |replica, change| Step::Change { replica, change, times: 1 };
-        let script = Script(vec![change(0, 1), change(1, 2), Step::Join { into: 2, from: 0 }]);
+        let script = StepList(vec![change(0, 1), change(1, 2), Step::Join { into: 2, from: 0 }]);
         play(&script, |copy: &mut BTreeSet<u8>, _, change: &u8| copy.extend([change]), join, BTreeSet::len)
     }
 

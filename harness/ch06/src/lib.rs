@@ -77,4 +77,38 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("counters", "a_growing_counter_counts_what_it_knows", "A grow-only counter's value is the sum of its known changes"),
+        ("counters", "a_counter_counts_what_it_knows_up_and_down", "A PN-counter's value is the sum of its known changes"),
+        ("counters", "joining_keeps_its_three_laws", "Joining is commutative, associative and idempotent"),
+        ("counters", "a_node_answers_alone", "A node answers at once, without waiting for other nodes"),
+        ("counters", "a_value_is_possible", "A value counts its node's changes, and no change twice"),
+        ("counters", "there_is_silence_when_there_is_nothing_to_say", "Idle nodes send few messages"),
+        ("or_set", "joining_keeps_its_three_laws", "Joining is commutative, associative and idempotent"),
+        ("or_set", "a_node_answers_alone", "A node answers at once, without waiting for other nodes"),
+        ("or_set", "an_old_message_brings_nothing_back", "A stale message does not bring back a removed element"),
+        ("or_set", "what_is_gone_leaves_nothing_behind", "In the end, the disk holds little more than the elements in the set"),
+        ("or_set", "there_is_silence_when_there_is_nothing_to_say", "Idle nodes send few messages"),
+        ("merkle_sync", "a_replica_answers_alone", "A replica answers at once, without waiting for other replicas"),
+        ("merkle_sync", "a_replica_never_goes_back", "A replica never goes back to an older entry"),
+        ("merkle_sync", "all_agree_in_the_end", "All replicas converge after the last write and the last fault"),
+        ("merkle_sync", "a_repair_costs_what_differs", "Repair traffic is bounded by the number of keys that differ"),
+        ("merkle_sync", "equal_replicas_say_little", "Replicas that are equal exchange few bytes"),
+        ("sequence_crdt", "words_are_not_mixed", "Words that are typed concurrently are not interleaved"),
+        ("sequence_crdt", "all_texts_grow_together", "The texts of all nodes converge"),
+        ("sequence_crdt", "all_texts_grow_together_after_crashes", "The texts converge after crashes"),
+    ],
+    about_crashes: &[
+        ("counters", "a_crash_loses_nothing"),
+        ("or_set", "a_crash_loses_nothing"),
+        ("merkle_sync", "a_crash_loses_no_write"),
+        ("merkle_sync", "the_earlier_promises_hold_through_crashes"),
+        ("sequence_crdt", "a_crash_loses_nothing"),
+        ("sequence_crdt", "all_texts_grow_together_after_crashes"),
+    ],
+};
 // exercises: end

@@ -2,7 +2,7 @@
 //! random peer at a time. Such a design may miss it in as few as one of several hundred runs, even in the hardest case.
 //! So that case is kept short, and is repeated often for code that comes close to the deadline.
 
-use explore::{Evidence, Plan};
+use explore::{Evidence, Schedule};
 use harness::NodeId;
 use harness::processes::{Act, Aimed, Entry, Run, Who};
 use harness::simulation::at;
@@ -36,7 +36,7 @@ impl<A> Race<A> {
     /// Every node of the largest cluster makes a change, and what it sends at once is lost. All timers are in step and
     /// all messages are slow, so news travels one hop in each period, and the last period comes too late. The nodes are
     /// read halfway, and at the deadline.
-    pub fn schedule<E>(self, extra: E, mut change: impl FnMut(NodeId) -> A) -> Plan<Run<E>, Entry<A>> {
+    pub fn schedule<E>(self, extra: E, mut change: impl FnMut(NodeId) -> A) -> Schedule<Run<E>, Entry<A>> {
         let change = |node| Entry::Ask { node, ask: change(node), at_ms: CHANGE_MS };
         let mut entries: Vec<_> = (0..self.nodes).map(NodeId::new).map(change).collect();
         entries.push(at(CHANGE_MS).lose_messages_for(100, HEAL_MS - CHANGE_MS));
@@ -46,7 +46,7 @@ impl<A> Race<A> {
             entries.push(Entry::Aimed(Aimed { at_ms: HEAL_MS + half_ms + 1, who: Who::Everybody, act }));
         }
         let run = Run::with(self.nodes, HEAL_MS, HEAL_MS + self.agreed_ms + 2, extra);
-        Plan { setup: Run { latency_us: (MAX_LATENCY_US, MAX_LATENCY_US), ..run }, entries }
+        Schedule { setup: Run { latency_us: (MAX_LATENCY_US, MAX_LATENCY_US), ..run }, entries }
     }
 }
 

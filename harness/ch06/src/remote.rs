@@ -12,7 +12,7 @@ use sim::host::Host;
 use sim::remote::Spawner;
 use sim::{Protocol, Remote};
 
-use crate::joins::{Outcome, Play, Script};
+use crate::joins::{Outcome, Play, StepList};
 
 /// The maximum size of the answer to a script, in bytes. It holds a dozen values.
 const MAX_BYTES: usize = 1 << 16;
@@ -23,11 +23,11 @@ enum Order<C> {
     /// The process is a node from now on, and further orders come from the simulator.
     Node,
     /// The process plays this script with the data type that has this number.
-    Play(usize, Script<C>),
+    Play(usize, StepList<C>),
 }
 
 /// Plays a script with a data type in a new process. The types of an exercise are numbered.
-pub fn play<const TYPE: usize, C, V>(script: &Script<C>) -> Outcome<V>
+pub fn play<const TYPE: usize, C, V>(script: &StepList<C>) -> Outcome<V>
 where
     C: Clone + Serialize,
     V: DeserializeOwned,

@@ -165,4 +165,50 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("paxos", "rivals_decide_the_same", "Competing proposers decide the same value"),
+        ("paxos", "rivals_come_to_an_end", "Competing proposers reach a decision in time"),
+        ("raft", "logs_that_agree_in_an_entry_agree_before_it", "Logs that share an entry are identical up to that entry"),
+        ("raft", "nobody_hears_of_anything_before_it_is_on_the_disk", "A node persists its state before other nodes rely on it"),
+        ("raft", "what_comes_late_takes_nothing_back", "A stale message removes no entry that the leader holds"),
+        ("raft", "a_long_conflict_is_mended_in_time", "A log with many stale or missing entries is repaired in time"),
+        ("raft", "commands_are_applied_again_after_the_last_fault", "New commands are applied after the last fault"),
+        ("replicated_kv", "who_does_not_lead_says_so", "A replica that is not the leader answers NotLeader"),
+        ("replicated_kv", "it_works_on_a_real_log", "The store works on a real replicated log"),
+        ("replicated_kv", "a_replica_lives_on_from_a_state", "A replica continues correctly from a snapshot"),
+        ("raft_snapshot", "the_service_is_told_the_truth", "What a node reports to its service is true"),
+        ("raft_snapshot", "the_log_is_cut", "The log is compacted, so the disk stays small"),
+        ("raft_snapshot", "nobody_hears_of_anything_before_it_is_on_the_disk", "A node persists its state before other nodes rely on it"),
+        ("raft_snapshot", "logs_are_compared_beyond_what_was_cut", "Compacted entries still count when logs are compared"),
+        ("raft_snapshot", "what_was_cut_counts_in_elections", "Compacted entries still count in elections"),
+        ("raft_snapshot", "what_comes_late_takes_nothing_back", "A stale message removes no entry that the leader holds"),
+        ("raft_snapshot", "who_is_far_behind_catches_up", "A node that is far behind catches up"),
+        ("raft_snapshot", "a_state_is_not_sent_over_and_over", "A node catches up by snapshot even over low-bandwidth links"),
+        ("raft_snapshot", "commands_are_applied_again_after_the_last_fault", "New commands are applied after the last fault"),
+        ("membership_change", "one_change_follows_another", "Membership changes are made one at a time"),
+        ("membership_change", "a_change_holds_in_time", "A membership change completes in time"),
+        ("membership_change", "a_leader_that_is_removed_makes_way", "A leader that is removed steps down"),
+        ("membership_change", "nobody_hears_of_anything_before_it_is_on_the_disk", "A node persists its state before other nodes rely on it"),
+        ("membership_change", "who_was_removed_disturbs_nobody", "A removed node does not force a new term on the members"),
+        ("membership_change", "who_is_added_holds_up_nobody", "A node that is being added delays no command"),
+        ("membership_change", "who_was_removed_can_come_back", "A removed node can become a member again"),
+        ("membership_change", "commands_are_applied_again_after_the_last_fault", "New commands are applied after the last fault"),
+        ("membership_change", "the_earlier_promises_hold_in_hard_runs", "The earlier promises hold in stress runs"),
+    ],
+    about_crashes: &[
+        ("paxos", "a_decision_outlives_every_crash"),
+        ("paxos", "the_earlier_promises_hold_through_crashes"),
+        ("raft", "a_crash_changes_neither_term_nor_vote_nor_log"),
+        ("raft", "after_a_crash_the_log_is_applied_from_the_beginning"),
+        ("raft", "commands_survive_a_crash_of_every_node"),
+        ("raft", "the_earlier_promises_hold_through_crashes"),
+        ("raft_snapshot", "a_crash_changes_neither_state_nor_log"),
+        ("own_kv", "the_layers_survive_a_restart_of_all_nodes"),
+        ("membership_change", "a_crash_changes_neither_log_nor_members"),
+    ],
+};
 // exercises: end

@@ -40,4 +40,24 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("consistent_hashing", "every_instance_computes_the_same", "Instances with the same members place keys in the same way"),
+        ("consistent_hashing", "a_new_weight_moves_no_key_between_others", "A member's new weight moves no key between other members"),
+        ("consistent_hashing", "more_replicas_begin_with_the_same_ones", "A longer list of replicas begins with the shorter list"),
+        ("consistent_hashing", "few_members_or_none_are_enough", "Placement also works with few members or none"),
+        ("consistent_hashing", "only_what_overflows_goes_elsewhere", "A key skips a member only if that member is full"),
+        ("shard_migration", "who_does_not_serve_says_so", "A group that does not serve a shard answers NotMine"),
+        ("shard_migration", "what_stays_is_not_disturbed", "Shards that do not move are served without a break"),
+        ("shard_migration", "nothing_is_left_behind", "In the end, a group keeps only the data of its own shards"),
+        ("shard_migration", "all_comes_right_after_the_last_fault", "The store recovers after the last fault"),
+    ],
+    about_crashes: &[
+        ("shard_migration", "a_crash_loses_nothing"),
+        ("shard_migration", "the_earlier_promises_hold_through_crashes"),
+    ],
+};
 // exercises: end

@@ -82,4 +82,36 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("two_phase_commit", "one_refusal_aborts_it_everywhere", "One refusal aborts the transfer at all branches"),
+        ("two_phase_commit", "a_missing_vote_aborts_it_in_time", "A missing vote aborts the transfer in time"),
+        ("two_phase_commit", "in_doubt_nobody_guesses", "A branch in doubt never decides alone"),
+        ("two_phase_commit", "doubt_ends_once_everyone_is_back", "No branch stays in doubt once all nodes are up again"),
+        ("two_phase_commit", "a_torn_record_costs_no_other", "A torn log record causes the loss of no other record"),
+        ("two_phase_commit", "clients_are_told_the_truth_and_once", "A client gets at most one answer per transfer, and it is true"),
+        ("two_phase_commit", "everywhere_or_nowhere_whatever_fails", "A transfer is atomic under all faults"),
+        ("saga", "after_the_pivot_a_trip_only_goes_forward", "No leg is cancelled once the pivot is booked"),
+        ("saga", "all_of_this_holds_whatever_fails", "Every promise holds under all faults"),
+        ("snapshot_isolation", "readers_wait_only_for_who_began_earlier", "A reader waits only for transactions that began earlier"),
+        ("snapshot_isolation", "the_living_are_left_alone", "Only its coordinator aborts a transaction that is not yet old"),
+        ("snapshot_isolation", "the_dead_stop_nobody", "No transaction waits long for a coordinator that has stopped"),
+        ("snapshot_isolation", "what_is_old_is_forgotten", "Forgotten versions are removed from the disk"),
+        ("snapshot_isolation", "the_earlier_promises_hold_whoever_dies", "The earlier promises hold when coordinators crash"),
+        ("snapshot_isolation", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+    ],
+    about_crashes: &[
+        ("two_phase_commit", "a_yes_survives_the_crash_of_its_voter"),
+        ("two_phase_commit", "a_decision_survives_the_crash_of_the_coordinator"),
+        ("two_phase_commit", "a_transfer_after_a_restart_is_a_new_one"),
+        ("two_phase_commit", "a_crash_of_a_branch_breaks_no_promise"),
+        ("two_phase_commit", "a_crash_of_any_node_breaks_no_promise"),
+        ("saga", "a_crash_of_a_guard_breaks_no_promise"),
+        ("saga", "a_crash_of_any_node_breaks_no_promise"),
+        ("snapshot_isolation", "a_crash_loses_nothing"),
+    ],
+};
 // exercises: end

@@ -46,4 +46,25 @@ mod stages_of {
         ])
     }
 }
+
+/// From each `exercise.toml`.
+#[rustfmt::skip]
+pub const TITLES: harness::exercise::ChapterTitles = harness::exercise::ChapterTitles {
+    titles: &[
+        ("overload", "retries_are_few_and_polite", "Retries wait for a backoff and stay within the budget"),
+        ("byzantine_broadcast", "silent_nodes_stop_nothing", "Correct nodes deliver even if the faulty nodes are silent"),
+        ("byzantine_broadcast", "nothing_is_delivered_in_a_false_name", "No forged broadcast of a correct node is delivered"),
+        ("byzantine_broadcast", "the_earlier_promises_hold_among_liars", "The earlier promises hold with Byzantine nodes"),
+        ("coherent_store", "one_group_needs_no_other", "A transaction within one group involves no other group"),
+        ("coherent_store", "shards_take_along_what_is_in_them", "A shard keeps its data when it moves to another group"),
+        ("coherent_store", "shards_are_where_they_belong", "In the end, each shard is served by its owner only"),
+        ("coherent_store", "it_lives_for_years", "The log stays short and the saved states stay small"),
+        ("coherent_store", "it_works_on_real_logs", "The store works on real replicated logs"),
+        ("coherent_store", "transactions_stay_whole_through_faults", "Transactions stay atomic through faults"),
+        ("coherent_store", "every_promise_holds_in_hard_runs", "Every promise holds in stress runs"),
+    ],
+    about_crashes: &[
+        ("own_store", "the_layers_survive_a_restart_of_all_nodes"),
+    ],
+};
 // exercises: end

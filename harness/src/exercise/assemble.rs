@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use explore::{Options, Plan};
+use explore::Options;
 
 use super::bound_promise::BoundPromise;
 use super::check::{Check, by_promise};
@@ -85,7 +85,7 @@ pub fn schedules<W: World>(world: W, table: Vec<Check<W>>, options: Options) -> 
     tests.iter().flat_map(|test| test.all_schedules(options).map(|schedule| (test.name, schedule))).collect()
 }
 
-type Schedule<W> = Plan<<W as World>::Setup, <W as World>::Entry>;
+type Schedule<W> = explore::Schedule<<W as World>::Setup, <W as World>::Entry>;
 
 /// The promises of an exercise in its world.
 struct BoundTable<W: World> {

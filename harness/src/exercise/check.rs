@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use explore::{Plan, Quantity, SearchEngine};
+use explore::{Quantity, Schedule, SearchEngine};
 
 use super::bound_promise::Search;
 use super::triggered_runs::TriggeredRunsBuilder;
@@ -18,7 +18,7 @@ use crate::promise::world::{DynRule, Rule, World};
 /// One check in the table of an exercise. It begins with [`promise`] or [`check()`].
 pub struct Check<W: World> {
     pub(crate) name: &'static str,
-    pub(crate) rule: Option<DynRule<W::Seen>>,
+    pub(crate) rule: Option<DynRule<W::History>>,
     /// The evidence without which the check has no verdict.
     pub(super) needs: &'static [&'static str],
     /// The scenarios and searches for its own promise.
@@ -27,9 +27,9 @@ pub struct Check<W: World> {
     pub(super) others: Vec<(&'static str, Tests<W>)>,
     pub(super) released: Released,
     /// The rule, or the part of it, that holds under any faults.
-    pub(crate) invariant: Option<DynRule<W::Seen>>,
+    pub(crate) invariant: Option<DynRule<W::History>>,
     /// The liveness rule for runs that a person steers, and the deadline at which it applies.
-    pub(crate) deadline: Option<(Deadline, Rule<W::Seen>)>,
+    pub(crate) deadline: Option<(Deadline, Rule<W::History>)>,
     /// The numbers of a failing schedule that may be lowered, because right code keeps the rule with smaller ones too.
     pub(super) lowerable: Vec<Quantity>,
     /// Whether the rule needs virtual time, and so can't judge a run of real processes.
@@ -52,12 +52,16 @@ impl<W: World> Tests<W> {
 
 /// A promise and its check, without any runs yet. `rule` judges each run that tests the promise. Each of `needs` must
 /// have happened in a run of the check, or there is no verdict.
-pub fn promise<W: World>(name: &'static str, rule: Rule<W::Seen>, needs: &'static [&'static str]) -> Check<W> {
+pub fn promise<W: World>(name: &'static str, rule: Rule<W::History>, needs: &'static [&'static str]) -> Check<W> {
     dyn_promise(name, Arc::new(rule), needs)
 }
 
 /// A [`promise`] whose rule may be a closure.
-pub fn dyn_promise<W: World>(name: &'static str, rule: DynRule<W::Seen>, needs: &'static [&'static str]) -> Check<W> {
+pub fn dyn_promise<W: World>(
+    name: &'static str,
+    rule: DynRule<W::History>,
+    needs: &'static [&'static str],
+) -> Check<W> {
     Check { rule: Some(rule), ..check(name, needs) }
 }
 
@@ -132,7 +136,7 @@ impl<W: World> Check<W> {
     }
 
     /// The name of its promise and the rule that holds under any faults, if it has one.
-    pub(super) fn named_invariant(&self) -> Option<(&'static str, DynRule<W::Seen>)> {
+    pub(super) fn named_invariant(&self) -> Option<(&'static str, DynRule<W::History>)> {
         Some((self.name, self.invariant.clone()?))
     }
 
@@ -149,7 +153,7 @@ impl<W: World> Check<W> {
         self,
         name: &'static str,
         runs: Runs,
-        draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
+        draw: impl Fn(&mut Draw) -> Schedule<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
         self.scenario(name, Depth::Random, runs, Box::new(draw))
     }
@@ -159,7 +163,7 @@ impl<W: World> Check<W> {
         self,
         name: &'static str,
         runs: Runs,
-        draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
+        draw: impl Fn(&mut Draw) -> Schedule<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
         self.scenario(name, Depth::Scripted, runs, Box::new(draw))
     }
@@ -177,7 +181,7 @@ impl<W: World> Check<W> {
         self,
         name: &'static str,
         runs: u64,
-        draw: impl Fn(&mut Draw, Usual<'_, W::Setup, W::Entry>) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
+        draw: impl Fn(&mut Draw, Usual<'_, W::Setup, W::Entry>) -> Schedule<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
         self.with_extremes(|promise| vec![Scenario::new(promise, name, runs, draw)])
     }
@@ -193,7 +197,7 @@ impl<W: World> Check<W> {
         close_call: &'static str,
         name: &'static str,
         runs: u64,
-        draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
+        draw: impl Fn(&mut Draw) -> Schedule<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
         self.with_extremes(|promise| {
             let scenario = Scenario::new(promise, name, runs, move |random, _| draw(random));

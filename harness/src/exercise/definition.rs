@@ -29,11 +29,11 @@ pub struct Exercise {
     pub real: RealRunSpec,
     /// The titles of the checks.
     pub titles: Titles,
-    ungraded: Option<Ungraded>,
+    pub(super) ungraded: Option<Ungraded>,
 }
 
 /// Serves a request that earns no points; `None` if it is of another kind, or the code has not done its work.
-type Ungraded = Box<dyn Fn(&Request) -> Option<Response> + Send + Sync>;
+pub(super) type Ungraded = Box<dyn Fn(&Request) -> Option<Response> + Send + Sync>;
 
 /// Plays the world and draws what was measured; an error says why there is nothing to draw.
 pub type Figure = Box<dyn Fn() -> Result<render::chart::Chart, String> + Send + Sync>;

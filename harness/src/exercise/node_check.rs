@@ -206,7 +206,7 @@ impl<X: Workload> Check<Clients<X>> {
     }
 
     /// Says that the promise's rule also holds if nodes that no entry names are left out of a run. A run that breaks it
-    /// is shrunk to one of the sizes in [`Workload::FEWER_NODES`].
+    /// is shrunk to one of the sizes in [`Workload::SHRINKING`].
     pub fn holds_with_fewer_nodes(mut self) -> Self {
         self.lowerable.push(Quantity::Nodes);
         self

@@ -9,7 +9,7 @@
 
 use std::fmt;
 
-use explore::{Evidence, Options, Plan, RunId, Token, Violation};
+use explore::{Evidence, Options, RunId, Schedule, Token, Violation};
 use proptest::strategy::Just;
 use report::{CheckStatus, NoteKind};
 use sim::{Seed, Trace};
@@ -32,16 +32,16 @@ impl<const REWORDED: bool> fmt::Display for Loss<REWORDED> {
 /// A world whose code under test is a function: given the lost messages, it says whether it survives.
 struct Toy<const REWORDED: bool>(fn(&[u64]) -> bool);
 
-fn ten_losses<const REWORDED: bool>(first: u64) -> Plan<(), Loss<REWORDED>> {
-    Plan { setup: (), entries: (first..first + 10).map(Loss).collect() }
+fn ten_losses<const REWORDED: bool>(first: u64) -> Schedule<(), Loss<REWORDED>> {
+    Schedule { setup: (), entries: (first..first + 10).map(Loss).collect() }
 }
 
 impl<const REWORDED: bool> World for Toy<REWORDED> {
     type Setup = ();
     type Entry = Loss<REWORDED>;
-    type Seen = bool;
+    type History = bool;
 
-    fn play(&self, _: Seed, plan: &Plan<(), Self::Entry>) -> Played<bool> {
+    fn play(&self, _: Seed, plan: &Schedule<(), Self::Entry>) -> Played<bool> {
         let lost: Vec<u64> = plan.entries.iter().map(|loss| loss.0).collect();
         Played::ended(Some(self.0(&lost)), None, None, Trace::default(), Evidence::default())
     }

@@ -22,7 +22,7 @@ use crate::promise::trigger_world::{EntryOrTrigger, PlayWithTriggers, TriggerWor
 use crate::promise::world::{DynRule, World};
 
 /// A rule that holds under any faults, with the name of its promise.
-pub(super) type Invariant<W> = (&'static str, DynRule<<W as World>::Seen>);
+pub(super) type Invariant<W> = (&'static str, DynRule<<W as World>::History>);
 
 /// Scenarios whose schedules may have triggers.
 type Scenarios<W> = Vec<Scenario<<W as World>::Setup, EntryOrTrigger<<W as World>::Entry>>>;

@@ -83,12 +83,12 @@ impl<X: Protocol> AnswerKinds<X> {
         let mut requests = Requests::default();
         for (index, observed) in facts.iter().enumerate() {
             match observed.fact {
-                Fact::Asked(request) => {
+                Fact::Request(request) => {
                     if let Some(wanted) = (self.wanted)(request) {
                         requests.ask(Asked { wanted, index, at_us: observed.at_us }, observed.node);
                     }
                 }
-                Fact::Told(answer) => {
+                Fact::Output(answer) => {
                     let Some((id, kind)) = (self.given)(answer) else { continue };
                     let misfit = match id {
                         Id::Unnamed => requests.answer_unnamed(&kind, observed.node, observed.at_us),

@@ -37,7 +37,7 @@ impl<X: Workload> Cluster for Clients<X> {
     type Protocol = X;
     type Setup = Run<X::Extra>;
     type Entry = Entry<X::Ask>;
-    type Seen = History<X>;
+    type History = History<X>;
 
     fn common_rule(&self) -> fn(&History<X>) -> Verdict {
         History::check_answer_kinds
@@ -46,7 +46,7 @@ impl<X: Workload> Cluster for Clients<X> {
     fn setup(&self, schedule: &Schedule<X>, seed: Seed) -> sim::Setup {
         let Run { nodes, latency_us, ref longer_us, .. } = schedule.setup;
         let mut setup = sim::Setup::of(seed, nodes);
-        setup.limits.events = X::most_events(&schedule.setup);
+        setup.limits.events = X::max_events(&schedule.setup);
         for (node, place) in setup.places.iter_mut().enumerate() {
             let node = NodeId::new(node);
             place.joins_ms = X::joins_ms(schedule, node);
@@ -65,7 +65,7 @@ impl<X: Workload> Cluster for Clients<X> {
     fn script(&self, schedule: &Schedule<X>, world: &mut World<X>) -> History<X> {
         // `played` adds the entries that the exercise implies. No request is left to a player, hence the empty range,
         // and the 999 µs let the last millisecond run to its end.
-        let schedule = &*X::played(schedule);
+        let schedule = &*X::with_implied_entries(schedule);
         let mut recorder = Recorder::begin(schedule, 0..0, world);
         recorder.run_until_us(schedule, schedule.setup.end_ms.saturating_mul(1_000).saturating_add(999), true, world);
         recorder.finish(world)
@@ -214,7 +214,7 @@ impl<X: Workload> Recorder<X> {
         mut is_done: impl FnMut(&World<X>) -> bool,
     ) {
         let mut is_over = false;
-        let max_messages = X::most_messages(&schedule.setup);
+        let max_messages = X::max_messages(&schedule.setup);
         while let Some(happening) = world.next_by_us(until_us) {
             self.history.faults.extend(world.take_triggered());
             let node = happening.node;
@@ -224,7 +224,7 @@ impl<X: Workload> Recorder<X> {
                 What::Woken(index) => self.step(index, schedule, event, world),
                 What::Refused(number) => self.remove_refused(number),
                 What::Output(answer) => {
-                    self.record_fact(node, event, Fact::Told(answer), world);
+                    self.record_fact(node, event, Fact::Output(answer), world);
                     if X::WEIGHS_DISKS {
                         self.measure_disks(event, world);
                     }
@@ -266,7 +266,7 @@ impl<X: Workload> Recorder<X> {
     }
 
     /// Makes the request at this index now, or as soon as its client would. A request that
-    /// [`has_implied_entries`](Workload::played) may take effect through those implied entries alone.
+    /// [`has_implied_entries`](Workload::with_implied_entries) may take effect through those implied entries alone.
     pub fn request(
         &mut self,
         index: usize,
@@ -301,7 +301,7 @@ impl<X: Workload> Recorder<X> {
             self.history.rests.push(Rest { requests: self.request_facts.len(), for_ms, disk_bytes });
         }
         self.request_facts.push(self.history.facts.len());
-        self.record_fact(node, event, Fact::Asked(request.clone()), world);
+        self.record_fact(node, event, Fact::Request(request.clone()), world);
         let client = X::client(&request);
         world.input_at_ms(world.now_ms(), node, request, client);
     }
@@ -477,7 +477,7 @@ impl<X: Workload> Recorder<X> {
     }
 
     fn record_fact(&mut self, node: NodeId, event: EventId, fact: Fact<X>, world: &mut World<X>) {
-        if !matches!(fact, Fact::Asked(_) | Fact::Shows(_)) {
+        if !matches!(fact, Fact::Request(_) | Fact::Shows(_)) {
             self.view_facts[node.index()] = None;
         }
         self.push_fact(node, event, fact, world);

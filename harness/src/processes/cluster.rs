@@ -7,7 +7,7 @@
 
 use std::fmt;
 
-use explore::{Detail, Evidence, Lowered, Plan, Resolved, Verdict, Violation};
+use explore::{Detail, Evidence, Lowered, Resolved, Schedule, Verdict, Violation};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
@@ -50,22 +50,23 @@ pub trait Cluster: Send + Sync + 'static {
     /// A fault or a step of the workload, with its description.
     type Entry: Clone + fmt::Debug + fmt::Display + 'static;
     /// The history of a run, which the rules judge.
-    type Seen: 'static;
+    type History: 'static;
 
     /// The nodes and clients of a run and the network between them.
-    fn setup(&self, schedule: &Plan<Self::Setup, Self::Entry>, seed: Seed) -> sim::Setup;
+    fn setup(&self, schedule: &Schedule<Self::Setup, Self::Entry>, seed: Seed) -> sim::Setup;
 
     /// The learner's processes for a run, one for each node.
-    fn host(&self, schedule: &Plan<Self::Setup, Self::Entry>) -> Box<dyn Host<Self::Protocol>>;
+    fn host(&self, schedule: &Schedule<Self::Setup, Self::Entry>) -> Box<dyn Host<Self::Protocol>>;
 
     /// Injects the entries into the world, plays the clients, and looks at the nodes.
-    fn script(&self, schedule: &Plan<Self::Setup, Self::Entry>, world: &mut World<Self::Protocol>) -> Self::Seen;
+    fn script(&self, schedule: &Schedule<Self::Setup, Self::Entry>, world: &mut World<Self::Protocol>)
+    -> Self::History;
 
     /// The entry for one more crash in this schedule, if the promise of this name must still hold with it.
     fn crash(
         &self,
         _promise: &str,
-        _schedule: &Plan<Self::Setup, Self::Entry>,
+        _schedule: &Schedule<Self::Setup, Self::Entry>,
         _point: CrashPoint,
     ) -> Option<Self::Entry> {
         None
@@ -76,9 +77,9 @@ pub trait Cluster: Send + Sync + 'static {
     /// [invariant](exercise::table::Check::invariant), which holds under any allowed faults.
     fn lowered(
         &self,
-        _schedule: &Plan<Self::Setup, Self::Entry>,
+        _schedule: &Schedule<Self::Setup, Self::Entry>,
         _number: Lowered,
-    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+    ) -> Option<Schedule<Self::Setup, Self::Entry>> {
         None
     }
 
@@ -104,13 +105,13 @@ pub trait Cluster: Send + Sync + 'static {
     }
 
     /// Adds what the exercise knows to the violation of an endless run, which no rule gets to judge.
-    fn explain_stop(&self, _history: &Self::Seen, violation: Violation) -> Violation {
+    fn explain_stop(&self, _history: &Self::History, violation: Violation) -> Violation {
         violation
     }
 
     /// The rule that every run must keep, whichever promise it tests. It judges the runs that the promise's own rule
     /// accepts.
-    fn common_rule(&self) -> fn(&Self::Seen) -> Verdict {
+    fn common_rule(&self) -> fn(&Self::History) -> Verdict {
         |_| Ok(())
     }
 
@@ -118,14 +119,14 @@ pub trait Cluster: Send + Sync + 'static {
     /// that follows moved up. It is `None` unless that is sooner, and right code passes it too.
     fn with_faults_over(
         &self,
-        _schedule: &Plan<Self::Setup, Self::Entry>,
+        _schedule: &Schedule<Self::Setup, Self::Entry>,
         _at_ms: u64,
-    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+    ) -> Option<Schedule<Self::Setup, Self::Entry>> {
         None
     }
 
     /// Identifies a schedule in a token. The default hashes its data, so a token survives a change of wording.
-    fn digest(&self, schedule: &Plan<Self::Setup, Self::Entry>) -> u32 {
+    fn digest(&self, schedule: &Schedule<Self::Setup, Self::Entry>) -> u32 {
         schedule.digest()
     }
 
@@ -141,17 +142,17 @@ pub trait Cluster: Send + Sync + 'static {
 impl<C: Cluster> world::World for C {
     type Setup = C::Setup;
     type Entry = C::Entry;
-    type Seen = C::Seen;
+    type History = C::History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<C::Setup, C::Entry>) -> Played<C::Seen> {
+    fn play(&self, seed: Seed, schedule: &Schedule<C::Setup, C::Entry>) -> Played<C::History> {
         play(self, seed, schedule, Vec::new(), Detail::Story)
     }
 
-    fn play_quietly(&self, seed: Seed, schedule: &Plan<C::Setup, C::Entry>) -> Played<C::Seen> {
+    fn play_quietly(&self, seed: Seed, schedule: &Schedule<C::Setup, C::Entry>) -> Played<C::History> {
         play(self, seed, schedule, Vec::new(), Detail::Verdict)
     }
 
-    fn waits(&self, seed: Seed, schedule: &Plan<C::Setup, C::Entry>) -> Vec<Wait> {
+    fn waits(&self, seed: Seed, schedule: &Schedule<C::Setup, C::Entry>) -> Vec<Wait> {
         let mut world = World::new(sim::Setup { quiet: true, ..self.setup(schedule, seed) }, self.host(schedule));
         world.record_waits();
         // Nothing is judged here, not even a panic. The real run shows it.
@@ -159,11 +160,15 @@ impl<C: Cluster> world::World for C {
         world.take_waits()
     }
 
-    fn crash(&self, promise: &str, schedule: &Plan<C::Setup, C::Entry>, point: CrashPoint) -> Option<C::Entry> {
+    fn crash(&self, promise: &str, schedule: &Schedule<C::Setup, C::Entry>, point: CrashPoint) -> Option<C::Entry> {
         Cluster::crash(self, promise, schedule, point)
     }
 
-    fn lowered(&self, schedule: &Plan<C::Setup, C::Entry>, number: Lowered) -> Option<Plan<C::Setup, C::Entry>> {
+    fn lowered(
+        &self,
+        schedule: &Schedule<C::Setup, C::Entry>,
+        number: Lowered,
+    ) -> Option<Schedule<C::Setup, C::Entry>> {
         Cluster::lowered(self, schedule, number)
     }
 
@@ -179,11 +184,15 @@ impl<C: Cluster> world::World for C {
         Cluster::implied_faults(self, entries, trace)
     }
 
-    fn with_faults_over(&self, schedule: &Plan<C::Setup, C::Entry>, at_ms: u64) -> Option<Plan<C::Setup, C::Entry>> {
+    fn with_faults_over(
+        &self,
+        schedule: &Schedule<C::Setup, C::Entry>,
+        at_ms: u64,
+    ) -> Option<Schedule<C::Setup, C::Entry>> {
         Cluster::with_faults_over(self, schedule, at_ms)
     }
 
-    fn digest(&self, schedule: &Plan<C::Setup, C::Entry>) -> u32 {
+    fn digest(&self, schedule: &Schedule<C::Setup, C::Entry>) -> u32 {
         Cluster::digest(self, schedule)
     }
 
@@ -200,10 +209,10 @@ impl<C: Cluster> world::World for C {
 pub(crate) fn play<C: Cluster>(
     cluster: &C,
     seed: Seed,
-    schedule: &Plan<C::Setup, C::Entry>,
+    schedule: &Schedule<C::Setup, C::Entry>,
     triggers: Vec<Trigger>,
     detail: Detail,
-) -> Played<C::Seen> {
+) -> Played<C::History> {
     let setup = sim::Setup { quiet: detail == Detail::Verdict, ..cluster.setup(schedule, seed) };
     let mut world = World::new(setup, cluster.host(schedule));
     triggers.into_iter().for_each(|trigger| world.arm(trigger));
@@ -213,9 +222,9 @@ pub(crate) fn play<C: Cluster>(
 /// Plays a schedule in a world that was made for it.
 pub(super) fn play_in<C: Cluster>(
     cluster: &C,
-    schedule: &Plan<C::Setup, C::Entry>,
+    schedule: &Schedule<C::Setup, C::Entry>,
     world: &mut World<C::Protocol>,
-) -> Played<C::Seen> {
+) -> Played<C::History> {
     let (history, panics) = panics::watch(|| cluster.script(schedule, world));
     let stopped = world.stopped().zip(history.as_ref()).map(|(stop, history)| {
         let lane = match stop {

@@ -2,7 +2,7 @@
 //! report can show both. It feeds suffixes of the history to a fresh [`Monitor`], and looks for the shortest that still
 //! fails in the same way.
 //!
-//! In a history, `Fact::Asked` is a request, `Fact::Told` is an output, and `Fact::Shows` is a view.
+//! In a history, `Fact::Request` is a request, `Fact::Output` is an output, and `Fact::Shows` is a view.
 
 use explore::Violation;
 use sim::{Codec, EventId, Protocol};
@@ -20,7 +20,7 @@ pub fn contradicted_event<X: Protocol, R: Monitor<X>>(
     let last = last_needed(violation, monitor, history)?;
     let first = match history[last].fact {
         Fact::Shows(view) => shown_since(view, &history[..=last]),
-        Fact::Told(answer) => decided_at(answer, monitor, &history[..=last]),
+        Fact::Output(answer) => decided_at(answer, monitor, &history[..=last]),
         _ => None,
     };
     Some(history[first.unwrap_or(last)].event)
@@ -81,7 +81,7 @@ fn decided_at<X: Protocol, R: Monitor<X>>(answer: &X::Output, monitor: &R, histo
     let answer = answer.to_bytes();
     let mut last_change = None;
     for (index, observed) in history.iter().enumerate() {
-        let before = matches!(observed.fact, Fact::Told(it) if it.to_bytes() == answer).then(|| monitor.clone());
+        let before = matches!(observed.fact, Fact::Output(it) if it.to_bytes() == answer).then(|| monitor.clone());
         monitor.see(observed.node, observed.fact).ok()?;
         if before.is_some_and(|before| before != monitor) {
             last_change = Some(index);

@@ -11,9 +11,9 @@ use sim::{EventId, NodeId, Protocol};
 /// Something that can be seen of a node from outside.
 pub enum Fact<X: Protocol> {
     /// The node gets a request.
-    Asked(X::Input),
+    Request(X::Input),
     /// The node sends an output to its clients.
-    Told(X::Output),
+    Output(X::Output),
     /// The node has this view after a handler.
     Shows(X::View),
     /// The node has crashed. What it does next comes after a restart.

@@ -67,7 +67,7 @@ impl<X: Workload> History<X> {
     pub fn requests(&self) -> impl Iterator<Item = (usize, &TimedFact<X>, &X::Input)> {
         let facts = self.facts.iter().enumerate();
         facts.filter_map(|(index, observed)| match &observed.fact {
-            Fact::Asked(request) => Some((index, observed, request)),
+            Fact::Request(request) => Some((index, observed, request)),
             _ => None,
         })
     }
@@ -82,13 +82,13 @@ impl<X: Workload> History<X> {
         self.facts
             .iter()
             .rev()
-            .find_map(|observed| if let Fact::Asked(request) = &observed.fact { select(request) } else { None })
+            .find_map(|observed| if let Fact::Request(request) = &observed.fact { select(request) } else { None })
     }
 
     /// The outputs of nodes to their clients.
     pub fn answers(&self) -> impl Iterator<Item = (&TimedFact<X>, &X::Output)> {
         self.facts.iter().filter_map(|observed| match &observed.fact {
-            Fact::Told(answer) => Some((observed, answer)),
+            Fact::Output(answer) => Some((observed, answer)),
             _ => None,
         })
     }
@@ -208,7 +208,7 @@ impl<X: Workload> History<X> {
         let node = self.facts[request].node;
         let mut later = self.facts[request..].iter().filter(|observed| observed.node == node);
         later.find(|observed| match &observed.fact {
-            Fact::Told(answer) => is_answer(answer),
+            Fact::Output(answer) => is_answer(answer),
             Fact::Crashed => true,
             _ => false,
         })
@@ -221,7 +221,7 @@ impl<X: Workload> History<X> {
     /// If the run was ended for too many messages. Then no node can be blamed for a missing answer.
     pub fn check_message_limit(&self) -> Verdict {
         let sent = self.sent();
-        let max_messages = X::most_messages(&self.run);
+        let max_messages = X::max_messages(&self.run);
         if sent <= max_messages {
             return Ok(());
         }

@@ -136,7 +136,7 @@ impl<X: LinearizableWorkload> Linearizable<X> {
 impl<X: LinearizableWorkload> Monitor<X> for Linearizable<X> {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         match fact {
-            Fact::Asked(request) if X::is_call(request) => {
+            Fact::Request(request) if X::is_call(request) => {
                 if X::IS_REPEATED && !self.asked.insert(request.clone()) {
                     return Ok(());
                 }
@@ -144,8 +144,8 @@ impl<X: LinearizableWorkload> Monitor<X> for Linearizable<X> {
                 self.monitor.invoke(request.clone(), X::call(request));
             }
             // The text of a violation is left to `explain`, which is called only for a run that is reported.
-            Fact::Told(answer) if self.is_of_wrong_kind(answer) => return Err(Violation::default()),
-            Fact::Told(answer) => {
+            Fact::Output(answer) if self.is_of_wrong_kind(answer) => return Err(Violation::default()),
+            Fact::Output(answer) => {
                 let returned = take_by::<X>(self.monitor.model(), &mut self.open, node, answer);
                 if returned.is_some_and(|(request, output)| !self.monitor.complete(&request, &output)) {
                     return Err(Violation::default());
@@ -221,14 +221,14 @@ pub fn unexplained_within<X: LinearizableWorkload>(
     let mut moments = Vec::new();
     for (index, Seen { at_us, node, fact, .. }) in facts.iter().enumerate() {
         match fact {
-            Fact::Asked(request) if X::is_call(request) => {
+            Fact::Request(request) if X::is_call(request) => {
                 if X::IS_REPEATED && ids.contains_key(request) {
                     continue;
                 }
                 open.insert(request.clone(), *node);
                 ids.insert(request.clone(), operations.invoke(*at_us, X::caller(request), X::call(request)));
             }
-            Fact::Told(answer) => {
+            Fact::Output(answer) => {
                 let Some((request, output)) = take_by::<X>(object, &mut open, *node, answer) else { continue };
                 operations.complete(*at_us, ids[&request], output);
             }

@@ -32,10 +32,10 @@ pub(super) fn lowered<X: Workload>(mut schedule: Schedule<X>, number: Lowered) -
 /// the faults keeps its distance from their end.
 pub(super) fn with_faults_over<X: Workload>(schedule: &Schedule<X>, at_ms: u64) -> Option<Schedule<X>> {
     let Run { nodes, heal_ms, end_ms, .. } = schedule.setup;
-    if !X::FAULTS_MAY_END_SOONER || heal_ms > end_ms {
+    if !X::SHRINKING.has_shorter_faults || heal_ms > end_ms {
         return None;
     }
-    let played = X::played(schedule);
+    let played = X::with_implied_entries(schedule);
     let longer_us = schedule.setup.longer_us.iter().map(|(.., by_us)| *by_us).max().unwrap_or(0);
     let transit_ms = (schedule.setup.latency_us.1 + longer_us).div_ceil(1_000);
     let is_before_the_end = |entry: &&Entry<_>| start_ms(entry).is_none_or(|at_ms| at_ms < heal_ms);
@@ -104,7 +104,7 @@ fn times<A>(entry: &mut Entry<A>) -> Times<'_> {
 /// The last repetitions are left out, as if each were an entry.
 fn lower_count<X: Workload>(entry: &mut Entry<X::Ask>, number: Lowered) -> Option<()> {
     let (period_ms, span) = match entry {
-        Entry::Aimed(Aimed { act: Act::Ask { times: times @ 2.., .. }, .. }) if X::FEWER_REPETITIONS => {
+        Entry::Aimed(Aimed { act: Act::Ask { times: times @ 2.., .. }, .. }) if X::SHRINKING.has_fewer_repetitions => {
             return number.set(times, 1);
         }
         Entry::Ask { ask, .. } | Entry::Aimed(Aimed { act: Act::Ask { ask, .. }, .. }) => {
@@ -113,7 +113,7 @@ fn lower_count<X: Workload>(entry: &mut Entry<X::Ask>, number: Lowered) -> Optio
                 None => X::shorten(ask, usize::try_from(number.to).ok()?).then_some(()),
             };
         }
-        _ if !X::FEWER_REPETITIONS => return None,
+        _ if !X::SHRINKING.has_fewer_repetitions => return None,
         Entry::Fault(Fault::Crash { when: When::Every(period_ms, span), .. }) => (*period_ms, span),
         // One repetition is a period with the link down and a period with it up.
         Entry::Fault(Fault::Flapping { period_ms, span, .. }) => (2 * *period_ms, span),
@@ -176,7 +176,7 @@ fn lower_nodes<X: Workload>(schedule: &mut Schedule<X>, number: Lowered) -> Opti
     let count = schedule.setup.nodes;
     let mut named: Vec<&mut NodeId> = schedule.entries.iter_mut().flat_map(named).collect();
     let mut left: BTreeSet<usize> = named.iter().map(|node| node.index()).collect();
-    if !X::FEWER_NODES.contains(&count) || left.len() > count {
+    if !X::SHRINKING.cluster_sizes.contains(&count) || left.len() > count {
         return None;
     }
     for node in 0..before {

@@ -5,7 +5,7 @@
 //! - `workload`: an exercise's clients ([`Workload`]), and the record of a run ([`History`]).
 //! - `history`: the methods with which rules read that record.
 //! - `data`: the digest of a schedule.
-//! - `script`: builds a schedule within the [`Limits`] of a contract ([`Script`]).
+//! - `script`: builds a schedule within the [`Limits`] of a contract ([`ScheduleBuilder`]).
 //! - [`variety`]: networks and wall clocks that every random schedule should draw, and other orders of values.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
 //! - [`ordinary`]: a steady stream of requests, two keys, an old request, and a last survivor.
@@ -43,13 +43,13 @@
 //!
 //! # What shrinking may lower
 //!
-//! - Repeated requests and faults, if `Workload::FEWER_REPETITIONS` is set.
+//! - Repeated requests and faults, if `Workload::SHRINKING` has `fewer_repetitions`.
 //! - A count within a request, if `Workload::count` names it.
 //! - Ids and values, if `Workload::values` names them.
 //! - The parts of a request, if `Workload::shorten` removes them.
 //! - Idle time and the lengths of faults, if the promise is `.invariant()`.
-//! - The time at which all faults are over, if `Workload::FAULTS_MAY_END_SOONER` is set.
-//! - The number of nodes, if the promise is `.invariant()` or `.holds_with_fewer_nodes()`, and `Workload::FEWER_NODES`
+//! - The time at which all faults are over, if it has `shorter_faults`.
+//! - The number of nodes, if the promise is `.invariant()` or `.holds_with_fewer_nodes()`, and its `fewer_nodes`
 //!   has the smaller number.
 //!
 //! An exercise with a world of its own implements `World::lowered`. `prove` reports any story whose schedule also fails
@@ -76,8 +76,9 @@ pub(crate) mod playable;
 mod playground;
 pub(crate) mod printed;
 mod schedule;
-mod script;
+mod schedule_builder;
 mod scripted;
+mod shrinking;
 pub(crate) mod source;
 mod steered;
 mod steps;
@@ -100,7 +101,8 @@ pub(crate) use playground::verdict_of;
 pub use playground::{Allow, DynPlayground, Menu, NO_PAUSES, Playground, no_verdict};
 pub(crate) use schedule::NEVER_MS;
 pub use schedule::{Entry, Run};
-pub use script::{Limited, Limits, Script, WALL_START_MS};
+pub use schedule_builder::{Limited, Limits, ScheduleBuilder, WALL_START_MS};
 pub(crate) use scripted::Scripted;
+pub use shrinking::Shrinking;
 pub(crate) use steered::Steerable;
 pub use workload::{History, Rest, Scenarios, Schedule, Sends, Step, Workload};

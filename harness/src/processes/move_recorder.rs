@@ -14,7 +14,7 @@ use super::workload::{History, Schedule, Workload};
 
 /// The entry of a request that a move makes at this time.
 pub(crate) fn request_entry<A>(node: NodeId, ask: A, at_us: u64) -> Entry<A> {
-    // [Implied](Workload::played) entries are timed in milliseconds, and must not lie in the past.
+    // [Implied](Workload::with_implied_entries) entries are timed in milliseconds, and must not lie in the past.
     Entry::Ask { node, ask, at_ms: at_us / 1_000 + 1 }
 }
 
@@ -41,7 +41,7 @@ impl<X: Workload> MoveRecorder<X> {
         let mut schedule = planned.clone();
         schedule.entries.extend(requests);
         let requests = planned.entries.len()..schedule.entries.len();
-        let full_schedule = X::played(&schedule).into_owned();
+        let full_schedule = X::with_implied_entries(&schedule).into_owned();
         MoveRecorder {
             recorder: Recorder::begin(&full_schedule, requests.clone(), world),
             has_implied_entries: full_schedule.entries.len() > schedule.entries.len(),

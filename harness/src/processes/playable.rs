@@ -13,7 +13,7 @@ use super::playground::Allow;
 use super::printed::Printed;
 use crate::panics::Panic;
 use crate::short_run::Stages;
-use crate::short_run::script::{Breach, Script};
+use crate::short_run::script::{Breach, CallList};
 
 /// An exercise with nodes, without the types of its protocol.
 pub trait Playable: Any + Send + Sync {
@@ -92,7 +92,7 @@ pub trait Start {
 
     /// Makes the calls of a script with this schedule's settings, and returns the first invariant that they break.
     #[doc(hidden)]
-    fn run_script(&self, _script: &Script, _detail: Detail) -> Option<Breach> {
+    fn run_script(&self, _script: &CallList, _detail: Detail) -> Option<Breach> {
         None
     }
 

@@ -1,4 +1,4 @@
-//! Runs a [`Script`] on the nodes of an exercise, and says whether it ends in the failure that the script aims at.
+//! Runs a [`CallList`] on the nodes of an exercise, and says whether it ends in the failure that the script aims at.
 //!
 //! A script is a list of [calls](sim::calls): a node boots, gets a message or a request, has a timer fire, or crashes.
 //! To find a [short run](crate::short_run), the shrinker takes the script of a failing run, leaves out some calls, and
@@ -22,7 +22,7 @@ use super::schedule::{NEVER_MS, Run};
 use super::workload::{History, Schedule, Workload};
 use crate::panics::{self, Panic};
 use crate::short_run::other_breach::OtherBreach;
-use crate::short_run::script::{Breach, Goal, Script, Terms};
+use crate::short_run::script::{Breach, CallList, Goal, Terms};
 use crate::tell;
 
 /// The most timers that a run may fire in addition to those in its script.
@@ -40,7 +40,7 @@ pub(crate) struct Scripted<'a, X: Workload> {
 
 impl<X: Workload> Scripted<'_, X> {
     /// The failure in which the script ends. `None` if the run misses its goal, or if the contract rules it out.
-    pub fn run(&self, script: &Script, detail: Detail) -> Option<Breach> {
+    pub fn run(&self, script: &CallList, detail: Detail) -> Option<Breach> {
         let schedule = self.empty_schedule(script.nodes.len());
         let limits = self.limits(script, &schedule);
         let mut world = self.build_world(script, limits.delays, detail)?;
@@ -77,7 +77,7 @@ impl<X: Workload> Scripted<'_, X> {
         Schedule::<X> { setup, entries: Vec::new() }
     }
 
-    fn limits(&self, script: &Script, schedule: &Schedule<X>) -> Limits {
+    fn limits(&self, script: &CallList, schedule: &Schedule<X>) -> Limits {
         let nodes = || (0..script.nodes.len()).map(NodeId::new);
         let allowed_at = |node| (self.playground.allows)(schedule, node);
         let is_allowed_everywhere = |fault: Allow| nodes().all(|node| allowed_at(node).contains(&fault));
@@ -99,7 +99,7 @@ impl<X: Workload> Scripted<'_, X> {
     }
 
     /// A world with the script's nodes, none of which has booted. `None` if a configuration can't be decoded.
-    fn build_world(&self, script: &Script, delays: Vec<Delays>, detail: Detail) -> Option<World<X>> {
+    fn build_world(&self, script: &CallList, delays: Vec<Delays>, detail: Detail) -> Option<World<X>> {
         let configs = self.configs(script)?;
         let mut setup = sim::Setup::of(Seed::new(report::DEFAULT_SEED), script.nodes.len());
         for (place, node) in setup.places.iter_mut().zip(&script.nodes) {
@@ -112,7 +112,7 @@ impl<X: Workload> Scripted<'_, X> {
 
     /// The configuration of each node. Encoding one may lose a part of it, so the schedule's own is used if it has the
     /// same bytes.
-    fn configs(&self, script: &Script) -> Option<Vec<X::Config>> {
+    fn configs(&self, script: &CallList) -> Option<Vec<X::Config>> {
         let originals = X::configs(self.schedule);
         let decode = |bytes: &[u8]| {
             let original = originals.iter().find(|config| config.to_bytes() == bytes);
@@ -179,7 +179,7 @@ struct Execution<X: Workload> {
 
 /// Makes the script's calls, and catches panics. `None` if the run was stopped, or if it has ended in the wrong way for
 /// its goal: with another panic than the one that is wanted, or without that one.
-fn execute<X: Workload>(script: &Script, schedule: &Schedule<X>, world: &mut World<X>) -> Option<Execution<X>> {
+fn execute<X: Workload>(script: &CallList, schedule: &Schedule<X>, world: &mut World<X>) -> Option<Execution<X>> {
     // These two are outside the closure, so that they survive a panic.
     let mut log = CallLog::default();
     let mut recorder = None;
@@ -221,7 +221,7 @@ struct Runner<'a, X: Workload> {
 impl<X: Workload> Runner<'_, X> {
     /// Makes each call, after the timers that have to fire before it. `None` if the script is empty, has a request that
     /// can't be decoded, or needs too many added timers, or if the simulator stops the run.
-    fn make_all_calls(&mut self, script: &Script) -> Option<()> {
+    fn make_all_calls(&mut self, script: &CallList) -> Option<()> {
         let mut requests = decode_requests::<X>(script)?.into_iter();
         let last_id = script.calls.iter().map(|call| call.id.0).max()?;
         let mut unused_ids = last_id + 1..=last_id + MAX_ADDED_TIMERS;
@@ -257,7 +257,7 @@ impl<X: Workload> Runner<'_, X> {
 }
 
 /// The requests of a script, in order. `None` if one can't be decoded.
-fn decode_requests<X: Workload>(script: &Script) -> Option<Vec<X::Input>> {
+fn decode_requests<X: Workload>(script: &CallList) -> Option<Vec<X::Input>> {
     let mut requests = Vec::new();
     for call in &script.calls {
         if let Cause::Request(bytes) = &call.cause {

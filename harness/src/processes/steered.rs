@@ -29,7 +29,7 @@ use crate::promise::promise_test::PromiseTest;
 use crate::promise::trigger_world::{self, TriggerWorld};
 use crate::promise::world::Rule;
 use crate::short_run::Stages;
-use crate::short_run::script::{Breach, Script};
+use crate::short_run::script::{Breach, CallList};
 
 /// Everything that a play needs of an exercise: its nodes, its promises, and the moves that it allows.
 pub(crate) struct Steerable<X: Workload> {
@@ -109,7 +109,7 @@ impl<X: Workload> Playable for Steerable<X> {
     }
 
     fn short_runs(&self) -> Option<(Stages, &'static [usize])> {
-        Some((X::SHORT_RUNS?, X::FEWER_NODES))
+        Some((X::SHORT_RUNS?, X::SHRINKING.cluster_sizes))
     }
 
     fn limits(&self) -> &'static str {
@@ -263,7 +263,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         Printed::of::<X>(self.seed.seed(), schedule, &(self.of.playground.start)(), &asks)
     }
 
-    fn run_script(&self, script: &Script, detail: Detail) -> Option<Breach> {
+    fn run_script(&self, script: &CallList, detail: Detail) -> Option<Breach> {
         let Steerable { clients, playground, .. } = self.of;
         Scripted { clients, playground, schedule: &self.schedule }.run(script, detail)
     }

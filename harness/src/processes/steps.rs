@@ -128,7 +128,7 @@ fn in_turn(mut nodes: Vec<NodeId>) -> String {
 }
 
 /// The lines that belong to none of these entries alone: the faults that the workload has
-/// [added](super::Workload::played), those that are alike on several links, and the late copies.
+/// [added](super::Workload::with_implied_entries), those that are alike on several links, and the late copies.
 pub(super) fn implied_faults<A>(entries: &[Entry<A>], trace: &Trace) -> Vec<(u64, String)> {
     let is_implied = |effect: &&FaultEffect| {
         matches!(effect.source, Source::Entry | Source::Aimed(_)) && !entries.iter().any(|it| comes_from(effect, it))

@@ -9,20 +9,21 @@ use std::borrow::Cow;
 use std::cell::RefCell;
 use std::fmt;
 
+use explore::Violation;
 use explore::data::Data;
-use explore::{Plan, Violation};
 use sim::{EventId, Fault, NodeId, Protocol};
 
 use super::answer_kinds::AnswerKinds;
 use super::fact::TimedFact;
 use super::play_bounds::PlayBounds;
 use super::schedule::{Entry, Run};
+use super::shrinking::Shrinking;
 use super::source::Source;
 use crate::promise::scenario::Scenario;
 use crate::short_run::Stages;
 
 /// A schedule for nodes with this workload.
-pub type Schedule<X> = Plan<Run<<X as Workload>::Extra>, Entry<<X as Workload>::Ask>>;
+pub type Schedule<X> = explore::Schedule<Run<<X as Workload>::Extra>, Entry<<X as Workload>::Ask>>;
 
 /// Scenarios for nodes with this workload.
 pub type Scenarios<X> = Vec<Scenario<Run<<X as Workload>::Extra>, Entry<<X as Workload>::Ask>>>;
@@ -37,7 +38,15 @@ pub type Scenarios<X> = Vec<Scenario<Run<<X as Workload>::Extra>, Entry<<X as Wo
 ///   [`configs`](Workload::configs) if the nodes have a configuration.
 ///
 /// Add [`DURABLE`](Workload::DURABLE) if the nodes have disks, and [`leader`](Workload::leader) if faults aim at a
-/// leader. The other items shorten stories or set limits, and their defaults are safe.
+/// leader. The defaults of all other items are safe. They stand in this order:
+///
+/// | group | it begins with | an exercise needs it if |
+/// |---|---|---|
+/// | roles | [`CLIENTS`](Workload::CLIENTS) | its nodes are not all alike, or join late |
+/// | additions | [`with_implied_entries`](Workload::with_implied_entries) | a rule weighs disks or messages, or every run has some entries |
+/// | limits | [`is_over`](Workload::is_over) | its contract bounds crashes or messages |
+/// | shrinking | [`SHRINKING`](Workload::SHRINKING) | its stories have more nodes or requests than they need |
+/// | short runs | [`SHORT_RUNS`](Workload::SHORT_RUNS) | its stories should leave out steps too |
 pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     // Every exercise needs these.
 
@@ -124,7 +133,7 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     // Additions to the schedules, and to the history.
 
     /// The schedule with its implied entries: what happens anyway, or follows from its entries.
-    fn played(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>>
+    fn with_implied_entries(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>>
     where
         Self: Sized,
     {
@@ -170,7 +179,7 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE;
 
     /// A run ends after this many messages. Correct nodes never need that many.
-    fn most_messages(_run: &Run<Self::Extra>) -> u64 {
+    fn max_messages(_run: &Run<Self::Extra>) -> u64 {
         u64::MAX
     }
 
@@ -179,11 +188,11 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     where
         Self: Sized,
     {
-        Some(Self::most_messages(&history.run)).filter(|most| *most < u64::MAX)
+        Some(Self::max_messages(&history.run)).filter(|most| *most < u64::MAX)
     }
 
     /// A run counts as endless after this many events, beside those of its [budget](Workload::message_budget).
-    fn most_events(_run: &Run<Self::Extra>) -> u64 {
+    fn max_events(_run: &Run<Self::Extra>) -> u64 {
         sim::Limits::default().events
     }
 
@@ -202,18 +211,8 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
 
     // The ways in which a failing run may be shrunk.
 
-    /// Whether shrinking may leave out the last repetitions of a request or a fault. It may not if a rule divides by
-    /// the number of requests, or expects progress that needs more of them.
-    const FEWER_REPETITIONS: bool = false;
-
-    /// The numbers of nodes to which a failing run may be shrunk. Name some only if all nodes are alike, and neither a
-    /// request nor [`Extra`](Workload::Extra) refers to a node.
-    const FEWER_NODES: &[usize] = &[];
-
-    /// Whether shrinking may move the end of all faults up to the last entry before it, and with it all that follows.
-    /// It may not if [`Extra`](Workload::Extra) or a request holds a time, or if a rule needs a certain time to have
-    /// passed by then.
-    const FAULTS_MAY_END_SOONER: bool = false;
+    /// What shrinking may do beyond leaving out entries.
+    const SHRINKING: Shrinking = Shrinking::BASIC;
 
     /// The ids or values in a request that may be replaced by smaller ones, if equal ones stay equal and all keep their
     /// order.

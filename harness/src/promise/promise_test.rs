@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use explore::{
-    Detail, Evidence, Experiment, Finding, Lowered, Options, Plan, Quantity, Resolved, RunProgress, Token, TokenError,
-    Trial, Verdict,
+    Detail, Evidence, Experiment, Finding, Lowered, Options, Quantity, Resolved, RunProgress, Schedule, Token,
+    TokenError, Trial, Verdict,
 };
 use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
@@ -30,12 +30,12 @@ const PILOT_RUNS: u64 = 16;
 type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
 
 /// The function with which a scenario draws a schedule.
-pub(crate) type Generator<W> = dyn Fn(&mut Draw) -> Plan<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
+pub(crate) type Generator<W> = dyn Fn(&mut Draw) -> Schedule<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
 
 /// A promise and its scenarios, as the table of an exercise declares them.
 pub(crate) struct PromiseDefinition<W: World> {
     pub name: &'static str,
-    pub rule: DynRule<W::Seen>,
+    pub rule: DynRule<W::History>,
     /// The evidence without which the check has no verdict.
     pub needs: &'static [&'static str],
     pub scenarios: Vec<(Row, Box<Generator<W>>)>,
@@ -50,7 +50,7 @@ pub(crate) struct PromiseDefinition<W: World> {
 pub(crate) struct PromiseTest<W: World> {
     pub(crate) world: Arc<W>,
     pub name: &'static str,
-    pub rule: DynRule<W::Seen>,
+    pub rule: DynRule<W::History>,
     needs: &'static [&'static str],
     numbering: Numbering,
     /// The generator of each row.
@@ -64,7 +64,7 @@ pub(crate) struct PromiseTest<W: World> {
 /// The rules of other promises that judge the runs of a test too.
 pub(crate) struct Invariants<W: World> {
     /// Each with the name of its promise.
-    pub rules: Vec<(&'static str, DynRule<W::Seen>)>,
+    pub rules: Vec<(&'static str, DynRule<W::History>)>,
     /// Whether they don't apply to a schedule with this entry.
     pub is_exempt: fn(&W::Entry) -> bool,
 }
@@ -118,14 +118,19 @@ impl<W: World> PromiseTest<W> {
         self.numbering.usual()
     }
 
-    pub fn draw_usual(&self, random: &mut Random) -> Plan<W::Setup, W::Entry> {
+    pub fn draw_usual(&self, random: &mut Random) -> Schedule<W::Setup, W::Entry> {
         let usual = self.usual();
         let index = usual[random.random_range(0..usual.len() as u64) as usize];
         let (position, index) = self.numbering.scenario_at(index).expect("a usual run has a row");
         self.draws[position](&mut Draw { index, random: Random::seed_from_u64(random.random()) })
     }
 
-    fn draw_with(&self, seed: Seed, index: u64, waits_in: WaitsIn<'_, W::Setup, W::Entry>) -> Plan<W::Setup, W::Entry> {
+    fn draw_with(
+        &self,
+        seed: Seed,
+        index: u64,
+        waits_in: WaitsIn<'_, W::Setup, W::Entry>,
+    ) -> Schedule<W::Setup, W::Entry> {
         let random = Random::seed_from_u64(seed.part("schedule", 0).seed());
         if let Some((extreme, index)) = self.extreme_at(index) {
             return (extreme.draw)(&mut Draw { index, random }, &|random| self.draw_usual(random), waits_in);
@@ -136,7 +141,7 @@ impl<W: World> PromiseTest<W> {
     }
 
     /// The schedules of its runs, in all checks that they count for.
-    pub fn all_schedules(&self, options: Options) -> impl Iterator<Item = Plan<W::Setup, W::Entry>> {
+    pub fn all_schedules(&self, options: Options) -> impl Iterator<Item = Schedule<W::Setup, W::Entry>> {
         let checks: BTreeSet<&str> = self.numbering.checks().collect();
         let usual = checks.into_iter().flat_map(move |check| self.numbering.runs_of(check, options));
         let extreme = self.extremes.iter().flat_map(move |it| it.indices(it.max_runs(options)));
@@ -144,13 +149,13 @@ impl<W: World> PromiseTest<W> {
     }
 
     /// Applies the promise's rule, and then its invariants.
-    pub fn judge(&self, entries: &[W::Entry], history: &W::Seen, evidence: &mut Evidence) -> Verdict {
+    pub fn judge(&self, entries: &[W::Entry], history: &W::History, evidence: &mut Evidence) -> Verdict {
         (self.rule)(history, evidence)?;
         let invariants = self.invariants.iter().filter(|it| !entries.iter().any(it.is_exempt));
         let mut rules = invariants.flat_map(|it| &it.rules);
         // As in a play, a checker may give up on many pending requests. Then its rule has no verdict.
         let mut verdict =
-            |rule: &DynRule<W::Seen>| panics::unless_given_up(|| rule(history, evidence)).unwrap_or(Ok(()));
+            |rule: &DynRule<W::History>| panics::unless_given_up(|| rule(history, evidence)).unwrap_or(Ok(()));
         rules.try_for_each(|(name, rule)| verdict(rule).map_err(|violation| violation.of_promise(name)))
     }
 
@@ -175,15 +180,15 @@ impl<W: World> Experiment for PromiseTest<W> {
     type Entry = W::Entry;
     type Setup = W::Setup;
 
-    fn draw(&self, seed: Seed, index: u64) -> Plan<W::Setup, W::Entry> {
+    fn draw(&self, seed: Seed, index: u64) -> Schedule<W::Setup, W::Entry> {
         self.draw_with(seed, index, &|_| Vec::new())
     }
 
-    fn draw_for_the_code(&self, seed: Seed, index: u64) -> Plan<W::Setup, W::Entry> {
+    fn draw_for_the_code(&self, seed: Seed, index: u64) -> Schedule<W::Setup, W::Entry> {
         self.draw_with(seed, index, &|schedule| self.world.waits(seed, schedule))
     }
 
-    fn run(&self, seed: Seed, schedule: &Plan<W::Setup, W::Entry>, detail: Detail) -> Trial {
+    fn run(&self, seed: Seed, schedule: &Schedule<W::Setup, W::Entry>, detail: Detail) -> Trial {
         let played = match detail {
             Detail::Verdict => self.world.play_quietly(seed, schedule),
             Detail::Story => self.world.play(seed, schedule),
@@ -199,11 +204,15 @@ impl<W: World> Experiment for PromiseTest<W> {
         self.needs
     }
 
-    fn crash(&self, schedule: &Plan<W::Setup, W::Entry>, point: CrashPoint) -> Option<W::Entry> {
+    fn crash(&self, schedule: &Schedule<W::Setup, W::Entry>, point: CrashPoint) -> Option<W::Entry> {
         self.world.crash(self.name, schedule, point)
     }
 
-    fn lowered(&self, schedule: &Plan<W::Setup, W::Entry>, number: Lowered) -> Option<Plan<W::Setup, W::Entry>> {
+    fn lowered(
+        &self,
+        schedule: &Schedule<W::Setup, W::Entry>,
+        number: Lowered,
+    ) -> Option<Schedule<W::Setup, W::Entry>> {
         self.lowerable.contains(&number.what).then(|| self.world.lowered(schedule, number)).flatten()
     }
 
@@ -224,11 +233,15 @@ impl<W: World> Experiment for PromiseTest<W> {
         self.world.shows_harm(violation) && !violation.happened.contains("\\u{")
     }
 
-    fn with_faults_over(&self, schedule: &Plan<W::Setup, W::Entry>, at_ms: u64) -> Option<Plan<W::Setup, W::Entry>> {
+    fn with_faults_over(
+        &self,
+        schedule: &Schedule<W::Setup, W::Entry>,
+        at_ms: u64,
+    ) -> Option<Schedule<W::Setup, W::Entry>> {
         self.world.with_faults_over(schedule, at_ms)
     }
 
-    fn digest(&self, schedule: &Plan<W::Setup, W::Entry>) -> u32 {
+    fn digest(&self, schedule: &Schedule<W::Setup, W::Entry>) -> u32 {
         self.world.digest(schedule)
     }
 }

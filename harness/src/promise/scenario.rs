@@ -6,7 +6,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use explore::{Options, Plan};
+use explore::{Options, Schedule};
 use sim::Random;
 use sim::choice::Fnv;
 use sim::wait::Wait;
@@ -15,10 +15,10 @@ use sim::wait::Wait;
 const INDICES: u64 = 1_000_000;
 
 /// Draws any one of the schedules of the promise's own generator.
-pub type Usual<'a, S, E> = &'a dyn Fn(&mut Random) -> Plan<S, E>;
+pub type Usual<'a, S, E> = &'a dyn Fn(&mut Random) -> Schedule<S, E>;
 
 /// Draws any one of the schedules of some promises.
-pub(crate) type Source<S, E> = Arc<dyn Fn(&mut Random) -> Plan<S, E> + Send + Sync>;
+pub(crate) type Source<S, E> = Arc<dyn Fn(&mut Random) -> Schedule<S, E> + Send + Sync>;
 
 /// The schedules that a scenario may begin with.
 pub(crate) struct Sources<S, E> {
@@ -29,9 +29,9 @@ pub(crate) struct Sources<S, E> {
 }
 
 /// Runs a schedule with the code under test, and says for how long the nodes have waited in it.
-pub(crate) type WaitsIn<'a, S, E> = &'a dyn Fn(&Plan<S, E>) -> Vec<Wait>;
+pub(crate) type WaitsIn<'a, S, E> = &'a dyn Fn(&Schedule<S, E>) -> Vec<Wait>;
 
-type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>, WaitsIn<'_, S, E>) -> Plan<S, E> + Send + Sync;
+type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>, WaitsIn<'_, S, E>) -> Schedule<S, E> + Send + Sync;
 
 /// A named generator of more runs for one promise. They come after everything else has found nothing, because their
 /// stories are longer. They give no evidence, and have no follow-ups.
@@ -53,7 +53,7 @@ impl<S, E> Scenario<S, E> {
         promise: &'static str,
         name: &'static str,
         runs: u64,
-        draw: impl Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
+        draw: impl Fn(&mut Draw, Usual<'_, S, E>) -> Schedule<S, E> + Send + Sync + 'static,
     ) -> Self {
         let draw: Box<Generator<S, E>> = Box::new(move |random, usual, _| draw(random, usual));
         Scenario { promise, check: promise, name, runs, only_if: None, draw }
@@ -64,7 +64,7 @@ impl<S, E> Scenario<S, E> {
         promise: &'static str,
         name: &'static str,
         runs: u64,
-        draw: impl Fn(&mut Draw, WaitsIn<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
+        draw: impl Fn(&mut Draw, WaitsIn<'_, S, E>) -> Schedule<S, E> + Send + Sync + 'static,
     ) -> Self {
         let draw: Box<Generator<S, E>> = Box::new(move |random, _, waits_in| draw(random, waits_in));
         Scenario { promise, check: promise, name, runs, only_if: None, draw }

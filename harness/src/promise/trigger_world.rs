@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use explore::{Detail, Lowered, Plan, Quantity, Resolved};
+use explore::{Detail, Lowered, Quantity, Resolved};
 use sim::trigger::Trigger;
 use sim::wait::Wait;
 use sim::{Seed, Trace};
@@ -29,16 +29,18 @@ impl<E: fmt::Display> fmt::Display for EntryOrTrigger<E> {
 
 /// A schedule with these triggers. They come last, so the other entries keep their indices.
 pub(crate) fn with_triggers<S, E>(
-    Plan { setup, entries }: Plan<S, E>,
+    explore::Schedule { setup, entries }: explore::Schedule<S, E>,
     triggers: Vec<Trigger>,
-) -> Plan<S, EntryOrTrigger<E>> {
+) -> explore::Schedule<S, EntryOrTrigger<E>> {
     let entries =
         entries.into_iter().map(EntryOrTrigger::Entry).chain(triggers.into_iter().map(EntryOrTrigger::Trigger));
-    Plan { setup, entries: entries.collect() }
+    explore::Schedule { setup, entries: entries.collect() }
 }
 
 /// A schedule without its triggers, and those.
-pub(crate) fn split_triggers<S: Clone, E: Clone>(schedule: &Plan<S, EntryOrTrigger<E>>) -> (Plan<S, E>, Vec<Trigger>) {
+pub(crate) fn split_triggers<S: Clone, E: Clone>(
+    schedule: &explore::Schedule<S, EntryOrTrigger<E>>,
+) -> (explore::Schedule<S, E>, Vec<Trigger>) {
     let mut entries = Vec::new();
     let mut triggers = Vec::new();
     for item in schedule.entries.iter().cloned() {
@@ -47,13 +49,13 @@ pub(crate) fn split_triggers<S: Clone, E: Clone>(schedule: &Plan<S, EntryOrTrigg
             EntryOrTrigger::Trigger(trigger) => triggers.push(trigger),
         }
     }
-    (Plan { setup: schedule.setup.clone(), entries }, triggers)
+    (explore::Schedule { setup: schedule.setup.clone(), entries }, triggers)
 }
 
-type Schedule<W> = Plan<<W as World>::Setup, <W as World>::Entry>;
+type Schedule<W> = explore::Schedule<<W as World>::Setup, <W as World>::Entry>;
 
 /// Plays a schedule of a world with triggers.
-pub(crate) type PlayWithTriggers<W> = fn(&W, Seed, &Schedule<W>, Vec<Trigger>, Detail) -> Played<<W as World>::Seen>;
+pub(crate) type PlayWithTriggers<W> = fn(&W, Seed, &Schedule<W>, Vec<Trigger>, Detail) -> Played<<W as World>::History>;
 
 /// The world `W`, with triggers.
 pub(crate) struct TriggerWorld<W: World> {
@@ -62,7 +64,7 @@ pub(crate) struct TriggerWorld<W: World> {
 }
 
 impl<W: World> TriggerWorld<W> {
-    fn play_with(&self, seed: Seed, schedule: &Schedule<Self>, detail: Detail) -> Played<W::Seen> {
+    fn play_with(&self, seed: Seed, schedule: &Schedule<Self>, detail: Detail) -> Played<W::History> {
         let (schedule, triggers) = split_triggers(schedule);
         (self.play)(&self.world, seed, &schedule, triggers, detail)
     }
@@ -71,13 +73,13 @@ impl<W: World> TriggerWorld<W> {
 impl<W: World> World for TriggerWorld<W> {
     type Setup = W::Setup;
     type Entry = EntryOrTrigger<W::Entry>;
-    type Seen = W::Seen;
+    type History = W::History;
 
-    fn play(&self, seed: Seed, schedule: &Schedule<Self>) -> Played<W::Seen> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Self>) -> Played<W::History> {
         self.play_with(seed, schedule, Detail::Story)
     }
 
-    fn play_quietly(&self, seed: Seed, schedule: &Schedule<Self>) -> Played<W::Seen> {
+    fn play_quietly(&self, seed: Seed, schedule: &Schedule<Self>) -> Played<W::History> {
         self.play_with(seed, schedule, Detail::Verdict)
     }
 
@@ -108,7 +110,8 @@ impl<W: World> World for TriggerWorld<W> {
     }
 
     fn implied_faults(&self, items: &[Self::Entry], trace: &Trace) -> Vec<(u64, String)> {
-        let (Plan { entries, .. }, _) = split_triggers(&Plan { setup: (), entries: items.to_vec() });
+        let (explore::Schedule { entries, .. }, _) =
+            split_triggers(&explore::Schedule { setup: (), entries: items.to_vec() });
         self.world.implied_faults(&entries, trace)
     }
 

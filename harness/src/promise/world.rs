@@ -4,7 +4,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use explore::{Evidence, Lowered, Plan, Resolved, Verdict, Violation};
+use explore::{Evidence, Lowered, Resolved, Schedule, Verdict, Violation};
 use sim::crash_point::CrashPoint;
 use sim::wait::Wait;
 use sim::{Seed, Trace};
@@ -20,18 +20,18 @@ pub trait World: Send + Sync + 'static {
     /// A fault or a step of the workload, with its description.
     type Entry: Clone + fmt::Debug + fmt::Display + 'static;
     /// The history of a run, which the rules judge.
-    type Seen: 'static;
+    type History: 'static;
 
     /// Plays a schedule. All randomness comes from `seed`.
-    fn play(&self, seed: Seed, schedule: &Plan<Self::Setup, Self::Entry>) -> Played<Self::Seen>;
+    fn play(&self, seed: Seed, schedule: &Schedule<Self::Setup, Self::Entry>) -> Played<Self::History>;
 
     /// Plays a schedule without making the texts that only a story needs, if that is faster.
-    fn play_quietly(&self, seed: Seed, schedule: &Plan<Self::Setup, Self::Entry>) -> Played<Self::Seen> {
+    fn play_quietly(&self, seed: Seed, schedule: &Schedule<Self::Setup, Self::Entry>) -> Played<Self::History> {
         self.play(seed, schedule)
     }
 
     /// For how long the nodes [wait](sim::wait) in a run of this schedule, if the world has nodes.
-    fn waits(&self, _seed: Seed, _schedule: &Plan<Self::Setup, Self::Entry>) -> Vec<Wait> {
+    fn waits(&self, _seed: Seed, _schedule: &Schedule<Self::Setup, Self::Entry>) -> Vec<Wait> {
         Vec::new()
     }
 
@@ -39,7 +39,7 @@ pub trait World: Send + Sync + 'static {
     fn crash(
         &self,
         _promise: &str,
-        _schedule: &Plan<Self::Setup, Self::Entry>,
+        _schedule: &Schedule<Self::Setup, Self::Entry>,
         _point: CrashPoint,
     ) -> Option<Self::Entry> {
         None
@@ -50,9 +50,9 @@ pub trait World: Send + Sync + 'static {
     /// does](super::table::Check::invariant).
     fn lowered(
         &self,
-        _schedule: &Plan<Self::Setup, Self::Entry>,
+        _schedule: &Schedule<Self::Setup, Self::Entry>,
         _number: Lowered,
-    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+    ) -> Option<Schedule<Self::Setup, Self::Entry>> {
         None
     }
 
@@ -81,14 +81,14 @@ pub trait World: Send + Sync + 'static {
     /// that follows moved up. It is `None` unless that is sooner, and right code passes it too.
     fn with_faults_over(
         &self,
-        _schedule: &Plan<Self::Setup, Self::Entry>,
+        _schedule: &Schedule<Self::Setup, Self::Entry>,
         _at_ms: u64,
-    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+    ) -> Option<Schedule<Self::Setup, Self::Entry>> {
         None
     }
 
     /// Identifies a schedule in a token. The default hashes its data, so a token survives a change of wording.
-    fn digest(&self, schedule: &Plan<Self::Setup, Self::Entry>) -> u32 {
+    fn digest(&self, schedule: &Schedule<Self::Setup, Self::Entry>) -> u32 {
         schedule.digest()
     }
 

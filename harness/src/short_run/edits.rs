@@ -6,13 +6,13 @@ use report::debug_text::is_name_char;
 use sim::NodeId;
 use sim::calls::{Call, CallId, Cause};
 
-use super::script::Script;
+use super::script::CallList;
 
 /// Of a larger cluster, only nodes among the first so many are kept.
 pub(super) const MAX_CHOSEN_NODES: usize = 7;
 
 /// The script with only those nodes whose bits are set. They get the first names.
-pub(super) fn with_nodes(script: &Script, kept: u32) -> Script {
+pub(super) fn with_nodes(script: &CallList, kept: u32) -> CallList {
     let old: Vec<NodeId> = (0..MAX_CHOSEN_NODES).filter(|node| kept >> node & 1 == 1).map(NodeId::new).collect();
     let renamed = |node: NodeId| old.iter().position(|it| *it == node).map(NodeId::new);
     let call = |call: &Call| {

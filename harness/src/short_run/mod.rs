@@ -24,7 +24,7 @@
 //! - `allows_short_run`: Refuses runs that a stage rules out. A short run may lose or delay any message as far as the
 //!   playground allows, and leave out any request. `step` is not asked. A panic is held to the rules of the last stage.
 //! - `renumber`: Gives the requests smaller numbers, most often with `short_run::lower`.
-//! - `FEWER_NODES`: The smaller clusters that are tried.
+//! - `Shrinking::fewer_nodes`: The smaller clusters that are tried.
 //!
 //! `prove` reports a short run in which the solution, a variant or the specimen of the stage fails too. Then
 //! `allows_short_run` lacks a condition. `prove --stories ID` counts the short runs and their steps.
@@ -74,7 +74,7 @@ use render::diagram::{StepDiagram, Steps};
 use sim::{EventId, Trace, inspect};
 
 use self::pauses::Pause;
-use self::script::{Breach, Goal, RunScript, Script};
+use self::script::{Breach, CallList, Goal, RunScript};
 pub use self::stages::Stages;
 
 /// With more steps than this, the diagram of the whole run tells a failure better.
@@ -93,7 +93,7 @@ pub fn lower<'a, N: Copy + Ord + From<u16> + 'a>(numbers: impl IntoIterator<Item
 
 /// A run in which every step is needed to break an invariant, or to panic.
 pub(crate) struct ShortRun {
-    pub script: Script,
+    pub script: CallList,
     /// Its trace is inspected.
     pub breach: Breach,
     pub pauses: Vec<Pause>,
@@ -138,8 +138,8 @@ impl ShortRun {
             }
             Ending::Panicked(panic) => (EventId(trace.len().checked_sub(1)?), Goal::PanicLike(panic.clone())),
         };
-        let whole = Script::of(trace, last, stage, goal)?;
-        let mut attempt = |script: &Script, detail| {
+        let whole = CallList::of(trace, last, stage, goal)?;
+        let mut attempt = |script: &CallList, detail| {
             on_progress(RunProgress::Aside);
             inspect::redirected(|_| {}, || run(script, detail))
         };

@@ -8,7 +8,7 @@ use render::explain::thousands;
 use sim::NodeId;
 use sim::inspect::Changed;
 
-use super::script::{Breach, RunScript, Script};
+use super::script::{Breach, CallList, RunScript};
 
 /// The run would not fail if the timers of this node fired on time.
 #[derive(Clone, Debug)]
@@ -22,7 +22,7 @@ pub(crate) struct Pause {
 }
 
 /// The pauses without which the script of this inspected run does not fail.
-pub(super) fn needed(script: &Script, breach: &Breach, run: RunScript<'_>) -> Vec<Pause> {
+pub(super) fn needed(script: &CallList, breach: &Breach, run: RunScript<'_>) -> Vec<Pause> {
     let mut pauses: Vec<Pause> =
         (0..script.nodes.len()).filter_map(|node| longest(breach, NodeId::new(node))).collect();
     for index in (0..pauses.len()).rev() {
@@ -35,9 +35,9 @@ pub(super) fn needed(script: &Script, breach: &Breach, run: RunScript<'_>) -> Ve
 }
 
 /// The script without any pause but these.
-pub(crate) fn only(pauses: &[Pause], script: &Script) -> Script {
+pub(crate) fn only(pauses: &[Pause], script: &CallList) -> CallList {
     let is_punctual = |node: &NodeId| pauses.iter().all(|pause| pause.node != *node);
-    Script { punctual: (0..script.nodes.len()).map(NodeId::new).filter(is_punctual).collect(), ..script.clone() }
+    CallList { punctual: (0..script.nodes.len()).map(NodeId::new).filter(is_punctual).collect(), ..script.clone() }
 }
 
 /// The pauses as a story lists them. Where the contract lets a timer fire at any time, a late one is no fault.

@@ -9,7 +9,7 @@ use crate::short_run::other_breach::OtherBreach;
 
 /// The nodes of a run, the calls that are made, and what judges them.
 #[derive(Clone, Debug)]
-pub struct Script {
+pub struct CallList {
     pub(crate) nodes: Vec<ScriptNode>,
     pub(crate) calls: Vec<Call>,
     /// The number of the stage whose contract has to allow the run.
@@ -21,7 +21,7 @@ pub struct Script {
     pub(crate) punctual: Vec<NodeId>,
 }
 
-/// The failure with which a [`Script`] has to end.
+/// The failure with which a [`CallList`] has to end.
 #[derive(Clone, Debug)]
 pub(crate) enum Goal {
     /// It breaks one of these invariants.
@@ -32,7 +32,7 @@ pub(crate) enum Goal {
     AnyPanic,
 }
 
-/// A node of a [`Script`].
+/// A node of a [`CallList`].
 #[derive(Clone, Debug)]
 pub(crate) struct ScriptNode {
     /// The name of its lane.
@@ -41,7 +41,7 @@ pub(crate) struct ScriptNode {
     pub config: Vec<u8>,
 }
 
-/// A run of a [`Script`] that breaks an invariant, or panics.
+/// A run of a [`CallList`] that breaks an invariant, or panics.
 #[derive(Debug)]
 pub struct Breach {
     /// The calls as they were made, up to the one that breaks it.
@@ -69,14 +69,14 @@ pub(crate) struct Terms {
 }
 
 /// Runs a script on the code under test.
-pub(crate) type RunScript<'a> = &'a mut dyn FnMut(&Script, Detail) -> Option<Breach>;
+pub(crate) type RunScript<'a> = &'a mut dyn FnMut(&CallList, Detail) -> Option<Breach>;
 
 /// Whether a call starts a node together with the run. Such calls are not steps, and are never left out.
 pub(crate) fn is_first_boot(call: &Call) -> bool {
     call.at_us == 0 && matches!(call.cause, Cause::Boot(_)) && call.interruption.is_none()
 }
 
-impl Script {
+impl CallList {
     /// The script of an [inspected](sim::inspect) run, up to the instant of an event; `None` if calls can't express it.
     pub(crate) fn of(trace: &Trace, last: EventId, stage: usize, goal: Goal) -> Option<Self> {
         let recorded = &trace.inspection.calls;
@@ -96,12 +96,12 @@ impl Script {
             seen.extend(is_first_of_its_node.then_some(call.node));
         }
         calls.sort_by_key(|call| !is_first_boot(call));
-        Some(Script { nodes, calls, stage, goal, is_renumbered: false, punctual: Vec::new() })
+        Some(CallList { nodes, calls, stage, goal, is_renumbered: false, punctual: Vec::new() })
     }
 
     pub(crate) fn with_calls(&self, calls: Vec<Call>) -> Self {
         let (nodes, goal, punctual) = (self.nodes.clone(), self.goal.clone(), self.punctual.clone());
-        Script { nodes, calls, goal, punctual, ..*self }
+        CallList { nodes, calls, goal, punctual, ..*self }
     }
 
     /// How many of the calls are [first boots](is_first_boot). They come first.
@@ -112,7 +112,7 @@ impl Script {
     /// The script for other code, whose lines are not the same.
     pub(crate) fn with_any_line(&self) -> Self {
         let goal = if matches!(self.goal, Goal::PanicLike(_)) { Goal::AnyPanic } else { self.goal.clone() };
-        Script { goal, ..self.clone() }
+        CallList { goal, ..self.clone() }
     }
 
     /// The script for other code, which has other names for its timers.

@@ -14,7 +14,7 @@ use super::edits::{
     MAX_CHOSEN_NODES, gather_ticks, hurry, is_alike, is_followed_by_its_like, keep_first_repetitions,
     remove_early_ticks, senders, timer_name, with_nodes,
 };
-use super::script::{RunScript, Script, is_first_boot};
+use super::script::{CallList, RunScript, is_first_boot};
 
 /// The most calls of all attempts together. It keeps the time to some tenths of a second.
 const MAX_CALLS: usize = 60_000;
@@ -27,14 +27,14 @@ const ROUTINE_ROUNDS: usize = 2;
 
 /// A script that fails, and is made shorter.
 struct Shrinker<'a> {
-    script: Script,
+    script: CallList,
     run: RunScript<'a>,
     calls_left: usize,
 }
 
 /// The script without any call that can be left out, in the smallest of these sizes of a cluster in which it fails.
 /// `None` if it does not fail, or if shrinking takes too long.
-pub(super) fn shrink(script: Script, sizes: &[usize], run: RunScript<'_>) -> Option<Script> {
+pub(super) fn shrink(script: CallList, sizes: &[usize], run: RunScript<'_>) -> Option<CallList> {
     let calls = run(&script, Detail::Verdict)?.calls;
     let mut shrinker = Shrinker { script: script.with_calls(calls), run, calls_left: MAX_CALLS };
     shrinker.remove_routine();
@@ -50,18 +50,18 @@ pub(super) fn shrink(script: Script, sizes: &[usize], run: RunScript<'_>) -> Opt
     let shortest = Some(shrinker.script.clone()).filter(|_| shrinker.calls_left > 0)?;
     shrinker.remove_nodes(sizes);
     shrinker.gather();
-    shrinker.attempt(Script { is_renumbered: true, ..shrinker.script.clone() }, 0);
+    shrinker.attempt(CallList { is_renumbered: true, ..shrinker.script.clone() }, 0);
     shrinker.remove_single_calls();
     Some(if shrinker.calls_left > 0 { shrinker.script } else { shortest })
 }
 
 impl Shrinker<'_> {
     /// Goes on with this script if it fails, and takes at least `saved` calls fewer for that.
-    fn attempt(&mut self, script: Script, saved: usize) -> bool {
+    fn attempt(&mut self, script: CallList, saved: usize) -> bool {
         self.calls_left = self.calls_left.saturating_sub(script.calls.len());
         let breach = (self.calls_left > 0).then(|| (self.run)(&script, Detail::Verdict)).flatten();
         let shorter = breach.filter(|breach| breach.calls.len() + saved <= self.script.calls.len());
-        shorter.map(|breach| self.script = Script { calls: breach.calls, ..script }).is_some()
+        shorter.map(|breach| self.script = CallList { calls: breach.calls, ..script }).is_some()
     }
 
     fn attempt_edit(&mut self, saved: usize, edit: impl FnOnce(&mut Vec<Call>)) -> bool {

@@ -90,7 +90,7 @@ impl Workload for Working {
 const PROMISE: &str = "work_ends_in_time";
 
 fn work_ends_in_time(history: &History<Working>, _: &mut Evidence) -> Verdict {
-    let late = history.facts.iter().find(|it| matches!(it.fact, Fact::Told(TOO_LATE)));
+    let late = history.facts.iter().find(|it| matches!(it.fact, Fact::Output(TOO_LATE)));
     late.map_or(Ok(()), |it| Err(Violation::of(PROMISE, "it is too late", "", "").at(it.event)))
 }
 

@@ -15,7 +15,7 @@ use super::*;
 use crate::exercise::node_table::{promise, runs};
 use crate::exercise::{CheckTask, Exercise};
 use crate::play;
-use crate::processes::{Allow, Fact, History, Playground, Run, Schedule, Step, Workload};
+use crate::processes::{Allow, Fact, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use crate::simulation::{Sim, Source, Timeline, export, n};
 
 /// Unless it `IS_CORRECT`, a node forgets its vote in a crash.
@@ -120,7 +120,7 @@ impl<const MIN_REQUESTS: usize> Workload for Electing<MIN_REQUESTS> {
 
     const SOURCE: Option<Source<Stand, ()>> = Source::BY_SERDE;
     const SHORT_RUNS: Option<Stages> = Some(Stages::new(&[]));
-    const FEWER_NODES: &[usize] = &[3];
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_nodes(&[3]);
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {
         vec![(); schedule.setup.nodes]
@@ -142,7 +142,7 @@ impl<const MIN_REQUESTS: usize> Workload for Electing<MIN_REQUESTS> {
 const PROMISE: &str = "one_node_wins";
 
 fn one_node_wins<X: Workload>(history: &History<X>, _: &mut Evidence) -> Verdict {
-    let mut winners = history.facts.iter().filter(|it| matches!(it.fact, Fact::Told(_)));
+    let mut winners = history.facts.iter().filter(|it| matches!(it.fact, Fact::Output(_)));
     let first = winners.next().map(|it| it.node);
     let second = winners.find(|it| Some(it.node) != first);
     second.map_or(Ok(()), |it| Err(Violation::of(PROMISE, format!("{} wins too", it.node), "", "").at(it.event)))

@@ -150,7 +150,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             let facts = execution.recorder.history().facts.iter().filter(|observed| observed.node == node);
             facts
                 .filter_map(
-                    |observed| if let Fact::Told(output) = &observed.fact { Some(output.clone()) } else { None },
+                    |observed| if let Fact::Output(output) = &observed.fact { Some(output.clone()) } else { None },
                 )
                 .collect()
         })

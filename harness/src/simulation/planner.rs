@@ -64,7 +64,7 @@ impl Planner<'_> {
         if let Planner::RunningTest { now_ms, past } = self {
             assert!(
                 !past.includes(fault),
-                "\"{fault}\" would change the past: it is {now_ms} ms now. Plan it before the test lets time pass"
+                "\"{fault}\" would change the past: it is {now_ms} ms now. Schedule it before the test lets time pass"
             );
         }
     }

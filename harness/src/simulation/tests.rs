@@ -100,7 +100,7 @@ impl Workload for Counting {
 fn counts_grow(history: &History<Counting>, _: &mut explore::Evidence) -> Verdict {
     let mut counts = vec![0; history.run.nodes];
     for timed in &history.facts {
-        if let Fact::Told(count) = timed.fact
+        if let Fact::Output(count) = timed.fact
             && std::mem::replace(&mut counts[timed.node.index()], count) >= count
         {
             return Err(Violation::new(format!("{} counts {count} again", timed.node), "", "").at(timed.event));

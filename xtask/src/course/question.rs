@@ -17,7 +17,7 @@ const CHOICES: RangeInclusive<usize> = 2..=9;
 pub(crate) struct Question {
     pub text: String,
     #[serde(rename = "choice")]
-    pub choices: Vec<Choice>,
+    pub choices: Vec<AnswerOption>,
     /// The example whose run settles the question, as `ID/NAME`.
     run: Option<String>,
     /// That example, with the id of its exercise.
@@ -27,7 +27,7 @@ pub(crate) struct Question {
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Choice {
+pub(crate) struct AnswerOption {
     pub text: String,
     /// Why it is right, or wrong.
     pub why: String,

@@ -26,7 +26,7 @@ pub(super) const ADVICE: &str = "This file is the instructor's choice of what is
 /// The file as it is written.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Choice {
+struct RequiredFile {
     #[serde(default)]
     required: Vec<Spanned<String>>,
     #[serde(default)]
@@ -128,8 +128,8 @@ pub(crate) fn apply(path: &Path, course: &mut Course) -> Result<(), String> {
     }
 }
 
-fn choose(file: Settings<Choice>, course: &mut Course) -> Result<(), String> {
-    let Settings { value: Choice { required, optional }, text } = file;
+fn choose(file: Settings<RequiredFile>, course: &mut Course) -> Result<(), String> {
+    let Settings { value: RequiredFile { required, optional }, text } = file;
     let wrong = |at: Range<usize>, what: String| format!("line {}: {what}", settings::line_of(&text, at.start));
     for id in required.iter().chain(&optional) {
         course

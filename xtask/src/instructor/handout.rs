@@ -12,7 +12,7 @@ use crate::cli::HandoutArgs;
 use crate::course::cargo_lock::sections;
 use crate::course::lineage::Lineage;
 use crate::course::syllabus::Followed;
-use crate::course::syllabus::choice::{self, Choice};
+use crate::course::syllabus::choice::{self, ChosenSyllabus};
 use crate::course::version::{self, File, Listing, Version};
 use crate::course::{SYLLABUSES, project, repository, required, stub};
 use crate::system::git::Git;
@@ -79,7 +79,7 @@ pub type CompileNodes<'a> = &'a dyn Fn() -> Result<Version, Failure>;
 struct Additions<'a> {
     repository: Option<&'a WebAddress>,
     site: Option<&'a SiteAddress>,
-    preset: Choice,
+    preset: ChosenSyllabus,
     nodes: Option<CompileNodes<'a>>,
 }
 
@@ -90,7 +90,7 @@ struct Additions<'a> {
 /// would be given away, there is no such syllabus or week, the nodes can't be compiled, or the folder is in use or can't
 /// be written.
 pub fn run(context: &Context, args: &HandoutArgs, compile_nodes: CompileNodes<'_>) -> Result<Exit, Failure> {
-    let preset = Choice { name: args.syllabus.clone(), week: args.week };
+    let preset = ChosenSyllabus { name: args.syllabus.clone(), week: args.week };
     Followed::of(context, &preset)?;
     let nodes = args.nodes.then_some(compile_nodes);
     let additions = Additions { repository: args.repository.as_ref(), site: args.site.as_ref(), preset, nodes };
@@ -191,7 +191,7 @@ fn notes(root: &Path, folder: &Path) -> Vec<String> {
     notes.extend(Course::load(root).ok().as_ref().and_then(required::note_on_routes));
     let Ok(course) = Course::load(folder) else { return notes };
     let students = Context { root: folder.to_owned(), course, paint: Paint::plain() };
-    let preset = Choice::read(folder, choice::PRESET).ok().flatten().unwrap_or_default();
+    let preset = ChosenSyllabus::read(folder, choice::PRESET).ok().flatten().unwrap_or_default();
     if let Ok(Some(Followed { syllabus, .. })) = Followed::of(&students, &preset) {
         notes.extend(syllabus.warning(&students.course, required::FILE));
         let passed = syllabus.chapters_passed(&students.course);
@@ -204,7 +204,7 @@ fn notes(root: &Path, folder: &Path) -> Vec<String> {
 }
 
 /// Adds the file that presets a syllabus, if `preset` names one.
-fn add_preset(course: &mut Version, preset: &Choice) -> Result<(), Failure> {
+fn add_preset(course: &mut Version, preset: &ChosenSyllabus) -> Result<(), Failure> {
     let Some(name) = &preset.name else { return Ok(()) };
     let folder = format!("{SYLLABUSES}/{name}/");
     if !course.keys().any(|path| path.starts_with(&folder)) {

@@ -334,7 +334,7 @@ mod tests {
         }
         scratch.write("docs/syllabuses/term.md", "# A term\n");
         let context = Context { root: scratch.0.clone(), course: staged_course(), paint: crate::Paint::plain() };
-        let choice = crate::course::syllabus::choice::Choice { name: Some("term".to_owned()), week: None };
+        let choice = crate::course::syllabus::choice::ChosenSyllabus { name: Some("term".to_owned()), week: None };
         let followed = Followed::of(&context, &choice).unwrap().unwrap();
         let last_state = |progress| {
             let route = Route::new(&context.course, Some(&followed), &progress, &Sources::default());

@@ -2,7 +2,7 @@
 
 use crate::cli::SyllabusArgs;
 use crate::course::progress::Progress;
-use crate::course::syllabus::choice::Choice;
+use crate::course::syllabus::choice::ChosenSyllabus;
 use crate::course::syllabus::{self, Followed, Syllabus};
 use crate::system::stdout;
 use crate::system::words::counted;
@@ -17,7 +17,7 @@ pub fn run(context: &Context, args: &SyllabusArgs) -> Result<Exit, Failure> {
     if is_change {
         // A shell completes the name of a folder with a slash.
         let name = args.name.as_deref().map(|name| name.trim_end_matches('/').to_owned());
-        let choice = Choice { name, week: args.week };
+        let choice = ChosenSyllabus { name, week: args.week };
         Followed::of(context, &choice)?;
         choice.keep(&context.root)?;
     }

@@ -13,9 +13,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use crate::Failure;
 
-mod route;
+mod resolved;
 
-pub use route::{Route, is_standard_output};
+pub use resolved::{ResolvedPath, is_standard_output};
 
 /// Seconds since 1970. The only wall clock here; it names files and tells how long ago, and decides no verdict.
 pub fn now_s() -> u64 {
@@ -81,8 +81,8 @@ fn write_successor(new: &Path, _old: &Path, bytes: &[u8], _: Readers) -> io::Res
 ///
 /// Any error of the file system; a plain file is then unchanged.
 pub fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    match Route::to_file(path)? {
-        route if route.is_stream => route::write_to_stream(path, bytes),
+    match ResolvedPath::to_file(path)? {
+        route if route.is_stream => resolved::write_to_stream(path, bytes),
         route => write_atomically(&route.end, bytes),
     }
 }
@@ -94,8 +94,8 @@ pub fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
 ///
 /// Any error of the file system; a plain file is then unchanged.
 pub fn write_privately(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    match Route::to_file(path)? {
-        route if route.is_stream => route::write_to_stream(path, bytes),
+    match ResolvedPath::to_file(path)? {
+        route if route.is_stream => resolved::write_to_stream(path, bytes),
         route => replace(&route.end, bytes, Readers::Owner),
     }
 }

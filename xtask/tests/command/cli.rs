@@ -310,7 +310,7 @@ fn a_call_that_leaves_the_simulated_world_is_noted_with_its_line_only_beside_a_f
     checkout.write(FLAKY_RPC, source.replace("if reply.answers == attempt.key", "if true"));
     let result = checkout.grade();
     let expected = format!("line {}: `std::time::Instant::now`", line + 1);
-    assert!(result.notes[0].starts_with(&expected), "{:?}", result.notes);
+    assert!(result.notes[0].text.starts_with(&expected), "{:?}", result.notes);
 }
 
 #[test]
@@ -459,7 +459,10 @@ fn a_page_that_can_not_be_kept_costs_no_verdict() {
     checkout.write(".faultlines", "a file where the folder should be");
     let result = checkout.grade();
     assert!(result.checks.iter().any(|check| check.counterexample.is_some() && check.page.is_none()), "{result:#?}");
-    assert!(result.notes.iter().any(|note| note.contains("The page of this story could not be kept")), "{result:#?}");
+    assert!(
+        result.notes.iter().any(|note| note.text.contains("The page of this story could not be kept")),
+        "{result:#?}"
+    );
 }
 
 #[cfg(unix)]

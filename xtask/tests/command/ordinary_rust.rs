@@ -83,7 +83,7 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
     // In one process, this counter would survive a crash.
     write_solution(&checkout, UNIQUE_IDS, &COUNTED_IN_A_STATIC);
     let mut result = check(&checkout, &["unique_ids/a_crash_breaks_no_promise"]);
-    assert!(result.notes[0].contains("a process of its own"), "{:?}", result.notes);
+    assert!(result.notes[0].text.contains("a process of its own"), "{:?}", result.notes);
     let forgetful = result.checks.remove(0);
     assert_eq!(forgetful.status, CheckStatus::Violated);
     checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("handed out id");

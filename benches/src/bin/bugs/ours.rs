@@ -64,7 +64,7 @@ struct Agreement(Option<u8>);
 impl Monitor<Deciding> for Agreement {
     fn see(&mut self, node: NodeId, fact: &Fact<Deciding>) -> Result<(), Violation> {
         match fact {
-            Fact::Told(Decided(value)) if *self.0.get_or_insert(*value) != *value => {
+            Fact::Output(Decided(value)) if *self.0.get_or_insert(*value) != *value => {
                 Err(Violation::new(format!("{node} decided {value}"), "one decision", "two"))
             }
             _ => Ok(()),

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use rand::RngExt;
@@ -89,9 +89,9 @@ pub struct Network {
 impl World for Network {
     type Setup = City;
     type Entry = Fault;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<City, Fault>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<City, Fault>) -> Played<History> {
         let city = schedule.setup;
         let faults = schedule.entries.clone();
         let trace = Trace::new(["client", "server"].map(str::to_owned));

@@ -35,9 +35,9 @@ pub fn answered_at_once(history: &History, evidence: &mut Evidence) -> Verdict {
         match observed.fact {
             // Time has moved on while a request is open. That request is reported below.
             _ if requests.first().is_some_and(|asked| asked.at_us < observed.at_us) => break,
-            Fact::Asked(Request::Now) => requests.push(observed),
+            Fact::Request(Request::Now) => requests.push(observed),
             Fact::Crashed => requests.clear(),
-            Fact::Told(Answer::Time(_)) if requests.pop().is_none() => {
+            Fact::Output(Answer::Time(_)) if requests.pop().is_none() => {
                 let happened =
                     format!("{} reported the time at {} ms without being asked", observed.node, observed.at_ms());
                 return Err(Violation::of(
@@ -48,7 +48,7 @@ pub fn answered_at_once(history: &History, evidence: &mut Evidence) -> Verdict {
                 )
                 .at(observed.event));
             }
-            Fact::Told(Answer::Time(_)) => evidence.count_many(ANSWERED, 1),
+            Fact::Output(Answer::Time(_)) => evidence.count_many(ANSWERED, 1),
             _ => {}
         }
     }
@@ -123,7 +123,7 @@ pub fn gets_narrow(history: &History, _: &mut Evidence) -> Verdict {
 pub fn widens_slowly(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(history, evidence);
     for (output, narrow) in with_last_narrow_answer(history) {
-        let (Fact::Told(answer @ Answer::Time(interval)), Some(narrow)) = (&output.fact, narrow) else { continue };
+        let (Fact::Output(answer @ Answer::Time(interval)), Some(narrow)) = (&output.fact, narrow) else { continue };
         let allowed_ms = allowed_width_ms(narrow, output);
         if interval.is_none_or(|interval| width_ms(interval) > allowed_ms) {
             let since_ms = output.at_ms() - narrow.at_ms();
@@ -210,7 +210,7 @@ pub fn commits_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     for (index, (asked, narrow)) in with_last_narrow_answer(history).enumerate() {
-        let Fact::Asked(Request::Commit { id }) = asked.fact else { continue };
+        let Fact::Request(Request::Commit { id }) = asked.fact else { continue };
         // The contract gives a commit twice the allowed width. A client without an allowed width has no deadline.
         let allowed_ms = match narrow {
             _ if must_be_narrow(history, asked) => ALLOWED_WIDTH_MS,
@@ -220,11 +220,11 @@ pub fn commits_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         let due_ms = asked.at_ms() + 2 * allowed_ms;
         let end = history.end_of(index, |answer| is_answer_to(id, answer)).filter(|end| end.at_ms() <= due_ms);
         let actual = match end.map(|end| &end.fact) {
-            Some(Fact::Told(Answer::Refused { .. })) => "it was refused",
+            Some(Fact::Output(Answer::Refused { .. })) => "it was refused",
             None if due_ms < history.run.end_ms => "no response by then",
             end => {
                 // The client has committed, or a crash made it forget the transaction, or the run ended too soon.
-                evidence.count_many(COMMITTED, u64::from(matches!(end, Some(Fact::Told(_)))));
+                evidence.count_many(COMMITTED, u64::from(matches!(end, Some(Fact::Output(_)))));
                 continue;
             }
         };
@@ -296,7 +296,7 @@ fn with_last_narrow_answer(history: &History) -> impl Iterator<Item = (&TimedFac
     let mut last = BTreeMap::new();
     history.facts.iter().map(move |observed| {
         let before = match observed.fact {
-            Fact::Told(Answer::Time(Some(interval))) if width_ms(interval) <= NARROW_MS => {
+            Fact::Output(Answer::Time(Some(interval))) if width_ms(interval) <= NARROW_MS => {
                 last.insert(observed.node, observed)
             }
             Fact::Crashed => last.remove(&observed.node),

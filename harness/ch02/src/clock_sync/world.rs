@@ -4,7 +4,7 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::simulation::{Timeline, n};
 use serde::Serialize;
 use sim::Protocol;
@@ -63,10 +63,9 @@ impl Workload for Timekeeping {
 
     // A delay lasts until its last message has arrived, and the delays of several faults add up. So shrinking must not
     // move the end of the faults.
-    const FAULTS_MAY_END_SOONER: bool = false;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
 
-    fn most_messages(run: &Run<bool>) -> u64 {
+    fn max_messages(run: &Run<bool>) -> u64 {
         // The limit is for each client, and a second that has begun counts in full.
         (run.nodes as u64 - 1) * MAX_MESSAGES_PER_SECOND * (run.end_ms / 1_000 + 1)
     }

@@ -3,7 +3,7 @@
 
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::simulation::{at, n};
 use harness::{NodeId, Random, short_run};
 use sim::inspect::Figure;
@@ -60,9 +60,7 @@ impl Workload for Hybrid {
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    // Shrinking a failing run may end its faults sooner, and may drop repetitions of a request.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     // The harness repeats the runs of this promise with further crashes, at each kind of disk operation that it sees.
     const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 
@@ -70,12 +68,12 @@ impl Workload for Hybrid {
         MAX_CRASHES
     }
 
-    fn most_messages(_: &Run<Self::Extra>) -> u64 {
+    fn max_messages(_: &Run<Self::Extra>) -> u64 {
         traffic::MAX_MESSAGES
     }
 
-    fn most_events(run: &Run<Self::Extra>) -> u64 {
-        traffic::most_events(run)
+    fn max_events(run: &Run<Self::Extra>) -> u64 {
+        traffic::max_events(run)
     }
 
     fn configs(schedule: &Schedule<Hybrid>) -> Vec<Config> {

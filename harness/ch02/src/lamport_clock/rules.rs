@@ -289,7 +289,7 @@ pub fn one_order(history: &History, evidence: &mut Evidence) -> Verdict {
         // Several requests may reach a node at one instant. It answers them in their order.
         let is_now = |observed: &TimedFact<Lamport>| (observed.node, observed.at_us) == (asked.node, asked.at_us);
         let earlier =
-            history.facts[..index].iter().filter(|it| is_now(it) && matches!(it.fact, Fact::Asked(Request::Sort(_))));
+            history.facts[..index].iter().filter(|it| is_now(it) && matches!(it.fact, Fact::Request(Request::Sort(_))));
         let answers = history.answers().filter(|(observed, _)| is_now(observed));
         let own = answers.filter_map(|(observed, answer)| Some((sorted(answer)?, observed.event))).nth(earlier.count());
         let (answer, event) =

@@ -3,7 +3,7 @@
 
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use harness::{NodeId, Random};
 use sim::Protocol;
@@ -52,9 +52,7 @@ impl Workload for Lamport {
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    // Shrinking a failing run may end its faults sooner, and may drop repetitions of a request.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     // The harness repeats the runs of this promise with further crashes, at each kind of disk operation that it sees.
     const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 
@@ -62,12 +60,12 @@ impl Workload for Lamport {
         MAX_CRASHES
     }
 
-    fn most_messages(_: &Run<Self::Extra>) -> u64 {
+    fn max_messages(_: &Run<Self::Extra>) -> u64 {
         traffic::MAX_MESSAGES
     }
 
-    fn most_events(run: &Run<Self::Extra>) -> u64 {
-        traffic::most_events(run)
+    fn max_events(run: &Run<Self::Extra>) -> u64 {
+        traffic::max_events(run)
     }
 
     fn step(request: &Self::Ask, _: NodeId, history: &History<Lamport>) -> Step<Lamport> {

@@ -10,7 +10,9 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
-use harness::processes::{self, Allow, Entry, Fact, Menu, Playground, Run, Step, Tally, TimedFact, Workload};
+use harness::processes::{
+    self, Allow, Entry, Fact, Menu, Playground, Run, Shrinking, Step, Tally, TimedFact, Workload,
+};
 use harness::short_run::{self, Stages};
 use harness::simulation::n;
 use serde::Serialize;
@@ -83,9 +85,9 @@ impl Phase {
     /// The phase after a fact about the node; `None` if the fact does not end this phase.
     pub fn after(self, fact: &Fact<Locking>) -> Option<Phase> {
         match (self, fact) {
-            (Phase::Idle, Fact::Asked(Request::Enter)) => Some(Phase::Waiting),
-            (Phase::Waiting, Fact::Told(Answer::Entered)) => Some(Phase::Inside),
-            (Phase::Inside, Fact::Asked(Request::Leave)) => Some(Phase::Idle),
+            (Phase::Idle, Fact::Request(Request::Enter)) => Some(Phase::Waiting),
+            (Phase::Waiting, Fact::Output(Answer::Entered)) => Some(Phase::Inside),
+            (Phase::Inside, Fact::Request(Request::Leave)) => Some(Phase::Idle),
             _ => None,
         }
     }
@@ -132,9 +134,7 @@ impl Workload for Locking {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
-    // Shrinking a failing run may end its faults sooner, and may drop repetitions of a request.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
 
     fn count(ask: &mut Ask) -> Option<&mut u64> {
         if let Ask::Often { times, .. } = ask { Some(times) } else { None }
@@ -145,7 +145,7 @@ impl Workload for Locking {
     }
 
     /// Adds the entries that a schedule implies: each client asks to leave at the end of each stay.
-    fn played(schedule: &Schedule) -> Cow<'_, Schedule> {
+    fn with_implied_entries(schedule: &Schedule) -> Cow<'_, Schedule> {
         if schedule.setup.extra.stays_ms.is_empty() {
             return Cow::Borrowed(schedule);
         }
@@ -211,7 +211,7 @@ fn requests_fit_phases(history: &History) -> bool {
         let phase = &mut phases[observed.node.index()];
         let next = phase.after(&observed.fact);
         *phase = next.unwrap_or(*phase);
-        next.is_some() || !matches!(observed.fact, Fact::Asked(Request::Enter | Request::Leave))
+        next.is_some() || !matches!(observed.fact, Fact::Request(Request::Enter | Request::Leave))
     })
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn run<E>(nodes: usize, extra: E) -> Run<E> {
 }
 
 /// A run counts as endless after this many events. Even in a long run, every node may have a timer each millisecond.
-pub(crate) fn most_events<E>(run: &Run<E>) -> u64 {
+pub(crate) fn max_events<E>(run: &Run<E>) -> u64 {
     // 120,000 ms is the longest run that the three contracts allow.
     sim::Limits::default().events + run.end_ms.min(120_000) * run.nodes as u64
 }

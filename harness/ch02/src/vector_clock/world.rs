@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use harness::{NodeId, Random};
 use rand::RngExt;
@@ -59,7 +59,7 @@ impl Workload for Vectors {
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     // The harness repeats the runs of this promise with further crashes, at each kind of disk operation that it sees.
     const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 
@@ -91,12 +91,12 @@ impl Workload for Vectors {
 
     /// In a large cluster, one message from every node to every other would exceed the simulator's limit of 10,000
     /// messages in flight, so the run ends before that.
-    fn most_messages(run: &Run<Self::Extra>) -> u64 {
+    fn max_messages(run: &Run<Self::Extra>) -> u64 {
         if run.nodes > 64 { 9_000 } else { traffic::MAX_MESSAGES }
     }
 
-    fn most_events(run: &Run<Self::Extra>) -> u64 {
-        traffic::most_events(run)
+    fn max_events(run: &Run<Self::Extra>) -> u64 {
+        traffic::max_events(run)
     }
 
     fn joins_ms(schedule: &Schedule<Vectors>, node: NodeId) -> u64 {

@@ -1,7 +1,7 @@
 //! **No answer before its question.** Nodes that deliver each message after its causes, and wait for nothing else.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast (`Fact::Asked`), and what nodes deliver
-//! (`Fact::Told`). Its *causes* are the messages that its origin had delivered before it. *Packets* are what nodes send
+//! A *message* is what a node, its origin, is asked to broadcast (`Fact::Request`), and what nodes deliver
+//! (`Fact::Output`). Its *causes* are the messages that its origin had delivered before it. *Packets* are what nodes send
 //! each other.
 //!
 //! - [`contract`]: what you implement ([`CausalBroadcast`]), the request ([`Broadcast`]) and your output

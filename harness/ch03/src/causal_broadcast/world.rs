@@ -4,7 +4,7 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
@@ -40,10 +40,8 @@ impl Workload for Broadcasting {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
-    // These say how a failing run may be shrunk before it is reported.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
-    const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
+    const SHRINKING: Shrinking =
+        Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[1, 2, 3, 4, 5, 6, 7]);
 
     /// Shrinking may replace these values by smaller ones.
     fn values(request: &mut Ask) -> Vec<&mut u64> {
@@ -51,7 +49,7 @@ impl Workload for Broadcasting {
     }
 
     /// Far beyond the budget, so that a program that is only a little wasteful can keep the other promises.
-    fn most_messages(run: &Run<u64>) -> u64 {
+    fn max_messages(run: &Run<u64>) -> u64 {
         2_000 + 2 * budget(run.nodes, run.extra, run.end_ms / 1_000 + 1)
     }
 

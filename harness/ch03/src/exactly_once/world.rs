@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::ops::Range;
 use std::{fmt, iter};
 
-use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Step, TimedFact, Workload};
+use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
 use harness::short_run::{self, Stages};
 use harness::{Either, NodeId};
 use serde::Serialize;
@@ -76,9 +76,7 @@ impl Workload for Bank {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    // These say how a failing run may be shrunk before it is reported.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
 
     /// Records the largest size of any disk in `History::fullest`, for the promise that disks stay small.
     const WEIGHS_DISKS: bool = true;
@@ -90,7 +88,7 @@ impl Workload for Bank {
     }
 
     /// Enough for eager retries in every outage, and for a timer that fires every 10 ms on each node.
-    fn most_events(run: &Run<u32>) -> u64 {
+    fn max_events(run: &Run<u32>) -> u64 {
         100_000 + run.nodes as u64 * (25_000 + run.end_ms / 10)
     }
 
@@ -229,8 +227,8 @@ fn recent_requests(facts: &[TimedFact<Bank>], client: NodeId, count: usize) -> V
         match *fact {
             _ if recent.len() == count => break,
             Fact::Crashed => break,
-            Fact::Told(Either::Second(Answer { tag, .. })) => is_answered[usize::from(tag)] = true,
-            Fact::Asked(Either::Second(Request { tag, .. })) => {
+            Fact::Output(Either::Second(Answer { tag, .. })) => is_answered[usize::from(tag)] = true,
+            Fact::Request(Either::Second(Request { tag, .. })) => {
                 recent.push(RecentRequest { tag, is_open: !std::mem::take(&mut is_answered[usize::from(tag)]) });
             }
             _ => {}
@@ -242,7 +240,7 @@ fn recent_requests(facts: &[TimedFact<Bank>], client: NodeId, count: usize) -> V
 /// The amount after the last one of this series that the client was asked for, or else the first of the series.
 fn next_amount(history: &History<Bank>, client: NodeId, series: &Range<u64>) -> u64 {
     let mut amounts = facts_newest_first(&history.facts, client).filter_map(|fact| match fact {
-        Fact::Asked(Either::Second(request)) => Some(request.deposit.amount),
+        Fact::Request(Either::Second(request)) => Some(request.deposit.amount),
         _ => None,
     });
     let last = amounts.find(|amount| series.contains(amount));

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
@@ -44,9 +44,7 @@ impl Workload for Gossiping {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    // These say how a failing run may be shrunk before it is reported.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_NODES: &[usize] = &[2, 3, 4, 5, 6, 7];
+    const SHRINKING: Shrinking = Shrinking::BASIC.shorter_faults().fewer_nodes(&[2, 3, 4, 5, 6, 7]);
 
     /// The runs of this promise are repeated with further crashes at disk operations.
     const DURABLE: &[&str] = &[VALUES_SURVIVE];
@@ -63,7 +61,7 @@ impl Workload for Gossiping {
         MAX_CRASHES
     }
 
-    fn most_messages(_: &Run<Aim>) -> u64 {
+    fn max_messages(_: &Run<Aim>) -> u64 {
         MAX_MESSAGES
     }
 

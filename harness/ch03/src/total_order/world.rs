@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
@@ -45,16 +45,14 @@ impl Workload for Multicasting {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
-    // These say how a failing run may be shrunk before it is reported.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
 
     /// Shrinking may replace these values by smaller ones.
     fn values(request: &mut Ask) -> Vec<&mut u64> {
         if let Ask::This(multicast) = request { vec![&mut multicast.value] } else { Vec::new() }
     }
 
-    fn most_messages(_: &Run) -> u64 {
+    fn max_messages(_: &Run) -> u64 {
         MAX_MESSAGES
     }
 

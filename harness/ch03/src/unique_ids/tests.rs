@@ -15,7 +15,7 @@ use super::world::Generating;
 
 /// Whether the monitor accepts these answers, each of which is a node and the ids that it hands out.
 fn accepts(mut monitor: impl Monitor<Generating>, answers: &[(NodeId, &[u64])]) -> bool {
-    answers.iter().all(|(node, ids)| monitor.see(*node, &Fact::Told(Ids(ids.to_vec()))).is_ok())
+    answers.iter().all(|(node, ids)| monitor.see(*node, &Fact::Output(Ids(ids.to_vec()))).is_ok())
 }
 
 #[test]

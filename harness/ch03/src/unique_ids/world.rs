@@ -5,7 +5,7 @@ use explore::{Evidence, Verdict};
 use harness::NodeId;
 use harness::exercise::table::Rule;
 use harness::processes::{
-    Allow, Fact, History, Limited, Limits, NO_PAUSES, Playground, Run, Schedule, Step, Workload, no_verdict,
+    Allow, Fact, History, Limited, Limits, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload, no_verdict,
 };
 use sim::Protocol;
 
@@ -40,11 +40,8 @@ impl Workload for Generating {
     /// compaction.
     const DURABLE: &[&str] = &[];
 
-    // A failing run is shrunk before it is reported. These allow a shorter run, fewer repetitions and a smaller
-    // cluster.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
-    const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
+    const SHRINKING: Shrinking =
+        Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[1, 2, 3, 4, 5, 6, 7]);
 
     /// Shrinking may also lower the number of ids in a request.
     fn count(request: &mut Generate) -> Option<&mut u64> {
@@ -115,7 +112,7 @@ pub fn within_limits(
     for observed in until_violation {
         let usage = &mut usage_by_node[observed.node.index()];
         match observed.fact {
-            Fact::Asked(Generate { count }) => {
+            Fact::Request(Generate { count }) => {
                 usage.requests += 1;
                 usage.ids += count;
             }

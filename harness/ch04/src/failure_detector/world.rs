@@ -6,7 +6,7 @@ use std::convert::Infallible;
 
 use harness::NodeId;
 use harness::play::PlayBounds;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::simulation::Source;
 use serde::Serialize;
 use sim::picture::Part;
@@ -76,11 +76,9 @@ impl Workload for Detection {
         PlayBounds::NONE.with_released_early_timers().with_max_pause_ms(MAX_PAUSE_MS).with_max_delay_ms(MAX_MESSAGE_MS);
 
     const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::WITHOUT_REQUESTS;
-    // These say how a failing run may be shrunk before it is reported.
-    const FEWER_REPETITIONS: bool = true;
-    const FEWER_NODES: &[usize] = &[3, 4, 5, 8, 10, 12, 15, 20];
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().fewer_nodes(&[3, 4, 5, 8, 10, 12, 15, 20]);
 
-    fn most_messages(run: &Run<Extra>) -> u64 {
+    fn max_messages(run: &Run<Extra>) -> u64 {
         let promised = run.nodes as u64 * MESSAGES_A_WINDOW * (run.end_ms / WINDOW_MS + 1);
         // The fine print "Messages" allows ten times as many in runs with other faults than a single crash.
         if run.extra.is_calm { promised } else { 10 * promised }

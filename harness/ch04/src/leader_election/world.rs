@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::simulation::Source;
 use sim::picture::Part;
 use sim::{Protocol, Tone};
@@ -41,13 +41,11 @@ impl Workload for Electing {
 
     harness::workload_defaults!(ASK_DATA, configs);
 
-    /// This and `FEWER_REPETITIONS` say how a failing run may be shrunk before it is reported.
-    const FAULTS_MAY_END_SOONER: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     const SOURCE: Option<Source<Infallible, ()>> = Source::WITHOUT_REQUESTS;
-    const FEWER_REPETITIONS: bool = true;
 
     /// The limit of the fine print "Floods", for each second that has begun.
-    fn most_messages(run: &Run) -> u64 {
+    fn max_messages(run: &Run) -> u64 {
         let links = run.nodes * (run.nodes - 1);
         links as u64 * MAX_MESSAGES_PER_SECOND * (run.end_ms / 1_000 + 1)
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, Fact, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, Fact, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use render::explain::list_in_words;
 use serde::{Serialize, Serializer};
 use sim::picture::Part;
@@ -85,10 +85,9 @@ impl Workload for Listing {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    /// A failing run may be shrunk by leaving out the last repetitions of a fault.
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
 
-    fn most_messages(run: &Run<Starts>) -> u64 {
+    fn max_messages(run: &Run<Starts>) -> u64 {
         run.nodes as u64 * MAX_MESSAGES_A_SECOND * run.end_ms.div_ceil(1_000)
     }
 
@@ -104,7 +103,7 @@ impl Workload for Listing {
     fn step(_: &Leave, node: NodeId, history: &History<Listing>) -> Step<Listing> {
         let own = history.facts.iter().rev().filter(|observed| observed.node == node);
         let mut since_boot = own.take_while(|observed| !matches!(observed.fact, Fact::Crashed));
-        if since_boot.any(|observed| matches!(observed.fact, Fact::Asked(_))) { Step::Skip } else { Step::Ask(Leave) }
+        if since_boot.any(|observed| matches!(observed.fact, Fact::Request(_))) { Step::Skip } else { Step::Ask(Leave) }
     }
 }
 

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use harness::simulation::n;
 use harness::{NodeId, short_run};
@@ -78,8 +78,7 @@ impl Workload for Storing {
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::dynamo_quorum());
 

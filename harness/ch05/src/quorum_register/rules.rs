@@ -1,7 +1,7 @@
 //! The rules that judge a run of the register: it is linearizable, each request is answered once and in time, and the
 //! nodes stay within their budget of messages.
 //!
-//! A rule reads the history of the run, in which `Fact::Asked` is a client's request and `Fact::Told` a node's answer.
+//! A rule reads the history of the run, in which `Fact::Request` is a client's request and `Fact::Output` a node's answer.
 //! `Open` maps each unanswered request to its node, and `take` removes the request that an answer fits.
 
 use explore::{Evidence, Verdict, Violation};
@@ -115,7 +115,7 @@ fn count_evidence(history: &History, evidence: &mut Evidence) -> Vec<Wait> {
     for (index, asked, request) in history.requests() {
         let end = history.end_of(index, |answer| answer.id == request.id);
         let end_us = end.map_or(u64::MAX, |end| end.at_us);
-        if let Some(Fact::Told(Answer { outcome, .. })) = end.map(|end| &end.fact) {
+        if let Some(Fact::Output(Answer { outcome, .. })) = end.map(|end| &end.fact) {
             evidence.count_many(READ, matches!(outcome, Outcome::Value(Some(_))).into());
             evidence.count_many(WAITED, (end_us - asked.at_us > LONG_US).into());
         }
@@ -197,10 +197,10 @@ pub struct AnsweredOnce(Open<Registering>);
 impl<X: Protocol<Input = Request, Output = Answer>> Monitor<X> for AnsweredOnce {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.0.insert(*request, node);
             }
-            Fact::Told(answer) if take::<Registering>(&mut self.0, node, answer).is_none() => {
+            Fact::Output(answer) if take::<Registering>(&mut self.0, node, answer).is_none() => {
                 let Answer { id, outcome } = answer;
                 return Err(Violation::of(
                     ANSWERS_FIT,
@@ -217,19 +217,19 @@ impl<X: Protocol<Input = Request, Output = Answer>> Monitor<X> for AnsweredOnce 
 
     /// Adds all facts about this request, and tells a second answer from one that fits no request.
     fn explain(violation: Violation, history: &[Seen<'_, X>]) -> Violation {
-        let Some(Fact::Told(Answer { id, .. })) = history.last().map(|last| last.fact) else { return violation };
+        let Some(Fact::Output(Answer { id, .. })) = history.last().map(|last| last.fact) else { return violation };
         let about = history.iter().filter_map(|Seen { at_us, node, fact, .. }| match fact {
-            Fact::Asked(request) if request.id == *id => {
+            Fact::Request(request) if request.id == *id => {
                 Some(format!("{node} was asked to {} at {} ms", describe_request(request), at_us / 1_000))
             }
-            Fact::Told(answer) if answer.id == *id => {
+            Fact::Output(answer) if answer.id == *id => {
                 Some(format!("{node} responded with `{:?}` at {} ms", answer.outcome, at_us / 1_000))
             }
             _ => None,
         });
         let earlier = || history[..history.len() - 1].iter();
-        let asked = earlier().find(|observed| matches!(observed.fact, Fact::Asked(request) if request.id == *id));
-        let answered = earlier().find(|observed| matches!(observed.fact, Fact::Told(answer) if answer.id == *id));
+        let asked = earlier().find(|observed| matches!(observed.fact, Fact::Request(request) if request.id == *id));
+        let answered = earlier().find(|observed| matches!(observed.fact, Fact::Output(answer) if answer.id == *id));
         let promise = Some(if answered.is_some() { ANSWERED_ONCE } else { ANSWERS_FIT });
         let violation = Violation { actual: about.collect::<Vec<_>>().join("; "), promise, ..violation };
         asked.into_iter().chain(answered).map(|observed| observed.event).fold(violation, Violation::because)
@@ -243,11 +243,11 @@ pub struct Answered(Open<Registering>);
 impl Monitor<Registering> for Answered {
     fn see(&mut self, node: NodeId, fact: &Fact<Registering>) -> Verdict {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.0.insert(*request, node);
             }
             // Another promise covers answers that nobody asked for.
-            Fact::Told(answer) => {
+            Fact::Output(answer) => {
                 take::<Registering>(&mut self.0, node, answer);
             }
             Fact::Crashed => self.0.retain(|_, asked| *asked != node),

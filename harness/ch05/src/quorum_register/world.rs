@@ -5,7 +5,7 @@ use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use harness::{NodeId, short_run};
 use sim::Protocol;
@@ -59,8 +59,7 @@ impl Workload for Registering {
     const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_released_early_timers().with_max_pause_ms(MAX_PAUSE_MS);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    /// Shrinking may repeat an entry less often.
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
     const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];
 

@@ -7,7 +7,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -17,18 +17,18 @@ use crate::joins::{self, Abridge, Outcome};
 use crate::replicas::{self, Ask, Replicated, schedules::BUSY_MS};
 
 /// A list of changes and joins for several copies of a counter.
-pub type Script = joins::Script<By>;
+pub type StepList = joins::StepList<By>;
 /// A function that runs a script on one of the learner's counter types.
 pub type Play = joins::Play<By, i64>;
 
 /// Plays a script with a counter that only goes up.
-pub fn play_growing<G: GrowOnly>(script: &Script) -> Outcome<i64> {
+pub fn play_growing<G: GrowOnly>(script: &StepList) -> Outcome<i64> {
     let up = |copy: &mut G, replica, by: &By| copy.up(replica, by.0.unsigned_abs());
     joins::play(script, up, G::join, |copy| i64::try_from(copy.value()).unwrap_or(i64::MAX))
 }
 
 /// Plays a script with a counter that goes up and down.
-pub fn play_both<P: UpAndDown>(script: &Script) -> Outcome<i64> {
+pub fn play_both<P: UpAndDown>(script: &StepList) -> Outcome<i64> {
     let change = |copy: &mut P, replica: NodeId, by: &By| match by.0 {
         ..0 => copy.down(replica, by.0.unsigned_abs()),
         // Half of the replicas count down by zero, so that both methods are tested with it.
@@ -75,8 +75,7 @@ impl Workload for Counting {
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(replicas::kinds::answer_kinds());
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[2, 3, 4]);
     const DURABLE: &[&str] = &[replicas::promises::CRASH];
 
     /// Shrinks the amount of a change to at most `max_amount`. Returns whether it was larger.
@@ -113,7 +112,6 @@ impl Workload for Counting {
     }
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::counters());
-    const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     fn renumber(requests: &mut [Request]) {
         short_run::lower(requests.iter_mut().map(|request| {

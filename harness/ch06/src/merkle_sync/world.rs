@@ -10,7 +10,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use harness::NodeId;
-use harness::processes::{self, Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{self, Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use serde::Serialize;
 use sim::Protocol;
 
@@ -138,8 +138,7 @@ impl Workload for Syncing {
         }));
     }
 
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
 
     fn weighs_messages(_: &harness::processes::Run<Self::Extra>) -> bool {
         true
@@ -150,7 +149,7 @@ impl Workload for Syncing {
     }
 
     /// The schedule as it is run: its setup has the complete backups, so that the rules can read them.
-    fn played(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>> {
+    fn with_implied_entries(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>> {
         let setup = Run { extra: backups(schedule), ..schedule.setup.clone() };
         Cow::Owned(Schedule::<Self> { setup, entries: schedule.entries.clone() })
     }

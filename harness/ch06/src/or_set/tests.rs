@@ -10,7 +10,7 @@ use super::contract::{LAST_FAULT_MS, MAX_CHANGES, MAX_CRASHES};
 use super::node_table;
 use super::scenarios::{Entry, MAX_IDLE_MS, Schedule};
 use super::world::{Change, Crowd, Listing};
-use crate::joins::{Script, Step};
+use crate::joins::{Step, StepList};
 use crate::remote;
 use crate::replicas::Ask;
 
@@ -81,7 +81,7 @@ fn no_schedule_goes_beyond_the_limits_of_the_contract() {
 #[test]
 fn a_script_shows_only_the_ends_of_a_crowd() {
     let changes = Crowd::Guests.members().take(6).map(Change::Add).chain([Change::remove("guest 6")]);
-    let script = Script(changes.map(|change| Step::Change { replica: 0, change, times: 1 }).collect());
+    let script = StepList(changes.map(|change| Step::Change { replica: 0, change, times: 1 }).collect());
     assert_eq!(
         script.to_string(),
         "three copies, and then: (1) n1: add guest 0; (2) n1: add guest 1; and so on up to (6) n1: add guest 5; \

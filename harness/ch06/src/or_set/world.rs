@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -19,12 +19,12 @@ use crate::joins::{self, Abridge, Outcome};
 use crate::replicas::{self, Ask, Replicated};
 
 /// A list of changes and joins for several copies of the set.
-pub type Script = joins::Script<Change>;
+pub type StepList = joins::StepList<Change>;
 /// A function that runs a script on the learner's type.
 pub type Play = joins::Play<Change, Elements>;
 
 /// Plays a script with copies of `S`.
-pub fn play<S: ObservedRemove>(script: &Script) -> Outcome<Elements> {
+pub fn play<S: ObservedRemove>(script: &StepList) -> Outcome<Elements> {
     let change = |copy: &mut S, replica, change: &Change| match change {
         Change::Add(element) => copy.add(replica, element),
         Change::Remove(element) => copy.remove(element),
@@ -161,8 +161,7 @@ impl Workload for Listing {
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(replicas::kinds::answer_kinds());
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[2, 3, 4]);
     const DURABLE: &[&str] = &["a_crash_loses_nothing", "what_is_gone_leaves_nothing_behind"];
 
     fn reworded(request: &Self::Ask) -> Option<String> {
@@ -187,7 +186,6 @@ impl Workload for Listing {
     }
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::or_set());
-    const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     /// The rules read the order of the requests from their numbers, so these follow the positions in the run.
     fn renumber(requests: &mut [Request]) {

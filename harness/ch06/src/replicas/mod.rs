@@ -142,7 +142,9 @@ fn has_just_crashed<X: Replicated>(node: NodeId, history: &History<X>) -> bool {
     let recent =
         history.since(history.now_ms.saturating_sub(MOMENT_MS)).iter().rev().filter(|observed| observed.node == node);
     recent
-        .take_while(|observed| !matches!(&observed.fact, Fact::Asked(request) if X::request_parts(request).1.is_none()))
+        .take_while(
+            |observed| !matches!(&observed.fact, Fact::Request(request) if X::request_parts(request).1.is_none()),
+        )
         .any(|observed| matches!(observed.fact, Fact::Crashed))
 }
 
@@ -202,13 +204,13 @@ impl<C, V: Clone> Known<C, V> {
         X: Replicated<Change = C, Value = V>,
     {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 if let (number, Some(what)) = X::request_parts(request) {
                     let saw = self.shown.get(&node).cloned();
                     self.changes.insert(number, Change { node, what, at_ms, at, done: false, saw });
                 }
             }
-            Fact::Told(answer) => match X::answer_parts(answer) {
+            Fact::Output(answer) => match X::answer_parts(answer) {
                 (number, None) => {
                     if let Some(change) = self.changes.get_mut(&number) {
                         change.done |= change.node == node;

@@ -1,6 +1,6 @@
 //! The rules that are the same for every replicated data type: nodes answer at once, converge, and send little when idle.
 //!
-//! A rule reads the history of a run, in which `Fact::Asked` is a request and `Fact::Told` an answer. [`Seen`] holds
+//! A rule reads the history of a run, in which `Fact::Request` is a request and `Fact::Output` an answer. [`Seen`] holds
 //! the changes and reads of a history.
 
 use std::collections::BTreeMap;
@@ -117,8 +117,8 @@ pub fn is_answered<X: Replicated>(history: &History<X>) -> Verdict {
             break;
         }
         match &observed.fact {
-            Fact::Asked(request) => unanswered.push((observed, request)),
-            Fact::Told(answer) => {
+            Fact::Request(request) => unanswered.push((observed, request)),
+            Fact::Output(answer) => {
                 let node = observed.node;
                 let (number, value) = X::answer_parts(answer);
                 let Some(index) = unanswered.iter().position(|(asked, request)| {
@@ -159,12 +159,12 @@ impl AnswersAlone {
 impl<X: Replicated> Monitor<X> for AnswersAlone {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.is_answered(node)?;
                 let (number, change) = X::request_parts(request);
                 self.unanswered.insert(node, (number, change.is_none()));
             }
-            Fact::Told(answer) => {
+            Fact::Output(answer) => {
                 let (number, value) = X::answer_parts(answer);
                 if self.unanswered.remove(&node) != Some((number, value.is_some())) {
                     let happened = format!("{node}'s response does not match the request that it had just received");

@@ -5,7 +5,6 @@
 
 use std::ops::RangeInclusive;
 
-use explore::Plan;
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::{self, Act, Aimed, Run, Who};
@@ -18,7 +17,7 @@ use super::{AGREED_MS, Ask};
 use crate::luck::Race;
 
 /// A schedule.
-pub type Schedule<C> = Plan<Run, Entry<C>>;
+pub type Schedule<C> = explore::Schedule<Run, Entry<C>>;
 
 /// A request of a client, or a fault.
 pub type Entry<C> = processes::Entry<Ask<C>>;

@@ -13,7 +13,7 @@ use harness::processes::{Fact, Monitor, Nodes, Seen};
 use search::{About, At, Bounds, Poll, Recovery, SmallCluster, exhaustive};
 use sim::EventId;
 
-use super::promises::{AGREE, ValueRule};
+use super::promises::ValueRule;
 use super::{AGREED_MS, Known, Past, Replicated};
 
 /// The times after the last fault at which all nodes are read, in milliseconds. Most solutions agree long before they
@@ -148,7 +148,7 @@ impl<X: Replicated, Rule: ValueRule<X>> Monitor<X> for Values<X::Change, X::Valu
             monitor.record(observed.at_us / 1_000, observed.event, observed.node, observed.fact)
         });
         let shown_at = |node| {
-            let is_value = |fact: &Fact<X>| matches!(fact, Fact::Told(answer) if X::answer_parts(answer).1.is_some());
+            let is_value = |fact: &Fact<X>| matches!(fact, Fact::Output(answer) if X::answer_parts(answer).1.is_some());
             history
                 .iter()
                 .rfind(|observed| observed.node == node && is_value(observed.fact))

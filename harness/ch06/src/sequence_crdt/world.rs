@@ -7,7 +7,7 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
@@ -172,7 +172,7 @@ impl fmt::Display for Ask {
 /// The length of a node's text and the position of its cursor, once it has handled the requests that are waiting.
 fn length_and_cursor(node: NodeId, history: &History<Editing>) -> (usize, usize) {
     let facts = || history.facts.iter().rev().filter(|observed| observed.node == node).map(|observed| &observed.fact);
-    let edit = |fact: &Fact<Editing>| if let Fact::Asked(request) = fact { Some(request.edit) } else { None };
+    let edit = |fact: &Fact<Editing>| if let Fact::Request(request) = fact { Some(request.edit) } else { None };
     let mut text = history.view(node, history.facts.len()).map(|text| text.characters()).unwrap_or_default();
     let waiting: Vec<Edit> = facts().map_while(edit).collect();
     for edit in waiting.into_iter().rev() {
@@ -210,13 +210,11 @@ impl Workload for Editing {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[2, 3, 4]);
 
     fn weighs_messages(_: &harness::processes::Run<Self::Extra>) -> bool {
         true
     }
-    const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     fn step(ask: &Ask, node: NodeId, history: &History<Self>) -> Step<Self> {
         // Numbers count up from 1, or go in steps of 65,536: up from 0, or down from the greatest number.

@@ -1,6 +1,6 @@
 //! Connects the learner's Paxos nodes to the simulator: their types, the limits of a run, and the playground.
 
-use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use harness::{NodeId, short_run};
 use sim::Protocol;
@@ -26,13 +26,11 @@ impl Workload for Deciding {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[3, 4]);
     const DURABLE: &[&str] = &[super::DURABLE];
 
     // By the fine print "Always", agreement and validity hold on any network, in every stage.
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::paxos());
-    const FEWER_NODES: &[usize] = &[3, 4];
 
     fn renumber(requests: &mut [Propose]) {
         short_run::lower(requests.iter_mut().map(|Propose(Value(number))| number));
@@ -46,14 +44,14 @@ impl Workload for Deciding {
         MAX_CRASHES
     }
 
-    fn most_messages(run: &Run) -> u64 {
+    fn max_messages(run: &Run) -> u64 {
         const SHORT_RUN_MS: u64 = 7_000;
         MAX_MESSAGES + MORE_MESSAGES_A_SECOND * run.end_ms.saturating_sub(SHORT_RUN_MS).div_ceil(1_000)
     }
 
     /// A long run needs room for all the messages that are allowed, and for their timers.
-    fn most_events(run: &Run) -> u64 {
-        Self::most_messages(run).saturating_mul(10).max(sim::Limits::default().events)
+    fn max_events(run: &Run) -> u64 {
+        Self::max_messages(run).saturating_mul(10).max(sim::Limits::default().events)
     }
 
     fn step(request: &Propose, _: NodeId, _: &History<Deciding>) -> Step<Deciding> {

@@ -9,7 +9,7 @@ pub(crate) mod voters;
 use std::fmt;
 
 use explore::Violation;
-use harness::processes::{Fact, History, Playground, Run, Schedule, Step, TimedFact, Workload};
+use harness::processes::{Fact, History, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
 use harness::short_run::Stages;
 use harness::{NodeId, panics, short_run};
 use serde::{Deserialize, Serialize};
@@ -235,12 +235,11 @@ impl Workload for Consensus {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    const FAULTS_MAY_END_SOONER: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.shorter_faults().fewer_nodes(&[3]);
     const CLIENTS: &[&str] = &["clients"];
     const DURABLE: &[&str] = &["commands_survive_a_crash_of_every_node"];
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::raft());
-    const FEWER_NODES: &[usize] = &[3];
 
     fn renumber(commands: &mut [Command]) {
         short_run::lower(commands.iter_mut().map(|Command(number)| number));
@@ -250,8 +249,8 @@ impl Workload for Consensus {
         MAX_CRASHES
     }
 
-    fn most_messages(run: &Run) -> u64 {
-        most_messages(run.end_ms)
+    fn max_messages(run: &Run) -> u64 {
+        max_messages(run.end_ms)
     }
 
     fn configs(schedule: &Schedule<Consensus>) -> Vec<Config> {
@@ -277,7 +276,7 @@ impl Workload for Consensus {
 }
 
 /// How many messages a run of this length may have. A solution that sends every command separately needs about 1,500.
-pub fn most_messages(end_ms: u64) -> u64 {
+pub fn max_messages(end_ms: u64) -> u64 {
     MAX_MESSAGES + MESSAGES_PER_S * end_ms.saturating_sub(SHORT_RUN_MS).div_ceil(1_000)
 }
 
@@ -315,10 +314,10 @@ pub fn recovered_ms<X: Elected>(history: &History<X>) -> Option<u64> {
 pub fn recoveries<X: Elected>(history: &History<X>) -> Vec<(NodeId, Option<u64>)> {
     let after_faults = history.since(history.run.heal_ms);
     let request =
-        |observed: &TimedFact<X>| if let Fact::Asked(request) = &observed.fact { X::command(request) } else { None };
+        |observed: &TimedFact<X>| if let Fact::Request(request) = &observed.fact { X::command(request) } else { None };
     let first = after_faults.iter().find_map(request);
     let is_new = |fact: &Fact<X>| {
-        let Fact::Told(output) = fact else { return false };
+        let Fact::Output(output) = fact else { return false };
         X::applied(output).is_some_and(|(_, command)| first.is_some_and(|first| X::rank(command) >= X::rank(first)))
     };
     let applied = |node| {

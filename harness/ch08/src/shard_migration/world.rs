@@ -13,7 +13,7 @@ use std::ops::Range;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{
-    Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Step, Who, Workload,
+    Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Shrinking, Step, Who, Workload,
 };
 use harness::short_run::Stages;
 use render::explain::{list_in_words, thousands};
@@ -225,7 +225,7 @@ impl Workload for Moving {
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     const DURABLE: &[&str] = &[super::DURABLE];
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
@@ -254,7 +254,7 @@ impl Workload for Moving {
     }
 
     /// Adds the entries that a schedule implies: each group hears of the assignments, and all groups may pause.
-    fn played(schedule: &Schedule<Moving>) -> Cow<'_, Schedule<Moving>> {
+    fn with_implied_entries(schedule: &Schedule<Moving>) -> Cow<'_, Schedule<Moving>> {
         let mut expanded = schedule.clone();
         put_off_surplus_reads(&mut expanded);
         let published = assignments(schedule);
@@ -329,7 +329,7 @@ fn pending_update(all: &[(u64, Assignment<NodeId>)], group: NodeId, history: &Hi
     let mut boot_ms = 0;
     for observed in history.facts.iter().rev().filter(|observed| observed.node == group) {
         match &observed.fact {
-            Fact::Asked(Input::News(update)) => {
+            Fact::Request(Input::News(update)) => {
                 known = update.len();
                 break;
             }
@@ -398,7 +398,7 @@ fn has_news_in_time(history: &History<Moving>) -> bool {
     history.facts.iter().all(|observed| {
         let own = &mut known[observed.node.index()];
         match &observed.fact {
-            Fact::Asked(Input::News(news)) => {
+            Fact::Request(Input::News(news)) => {
                 published_ms.resize(published_ms.len().max(news.len()), observed.at_ms());
                 *own = Some(news.len());
             }

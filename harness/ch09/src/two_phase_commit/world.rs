@@ -7,7 +7,9 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{Act, Aimed, Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{
+    Act, Aimed, Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload,
+};
 use harness::short_run::Stages;
 use harness::simulation::n;
 use harness::{Either, NodeId};
@@ -122,8 +124,7 @@ impl Workload for Banking {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    // When a failing run is minimised, repeated requests and faults may be cut short.
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     const CLIENTS: &[&str] = &["client 1", "client 2"];
 
     const DURABLE: &[&str] = &["a_torn_record_costs_no_other"];
@@ -149,7 +150,7 @@ impl Workload for Banking {
     }
 
     /// Correct nodes may retry often for each of hundreds of transfers.
-    fn most_events(_: &Run) -> u64 {
+    fn max_events(_: &Run) -> u64 {
         1_000_000
     }
 
@@ -167,7 +168,7 @@ impl Workload for Banking {
         let mut reference = 1;
         for observed in history.facts.iter().filter(|observed| observed.node == node) {
             match &observed.fact {
-                Fact::Asked(Either::First(asked)) if asked.client == transfer.client => reference += 1,
+                Fact::Request(Either::First(asked)) if asked.client == transfer.client => reference += 1,
                 Fact::Crashed => reference = 1,
                 _ => {}
             }
@@ -189,7 +190,7 @@ fn has_gapless_references(history: &History<Banking>) -> bool {
     let mut last: BTreeMap<u16, u32> = BTreeMap::new();
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(Either::First(transfer)) => {
+            Fact::Request(Either::First(transfer)) => {
                 let previous = last.insert(transfer.client, transfer.reference).unwrap_or(0);
                 if transfer.reference != previous + 1 {
                     return false;

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::play::PlayBounds;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::simulation::n;
 use render::explain::list_in_words;
 use serde::Serialize;
@@ -60,11 +60,10 @@ impl Workload for Broadcasting {
 
     const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_max_pause_ms(PAUSE_MS);
 
-    // When a failing run is shrunk, repeated lies and faults may be cut short.
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
 
     /// More messages than nodes that vote once can send in any run, whatever liars tell them.
-    fn most_messages(_: &Run<Vec<NodeId>>) -> u64 {
+    fn max_messages(_: &Run<Vec<NodeId>>) -> u64 {
         18_000
     }
 

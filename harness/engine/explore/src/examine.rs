@@ -14,7 +14,7 @@ use sim::{Seed, Trace};
 use crate::follow_up::{FollowUp, FollowUps};
 use crate::minimize::{Reduction, minimize};
 use crate::narration;
-use crate::plan::Plan;
+use crate::schedule::Schedule;
 use crate::token::{RunId, Token, TokenError};
 use crate::trial::{Detail, Evidence, Experiment, Outcome, Resolved, RunProgress, Trial, Violation};
 
@@ -122,14 +122,14 @@ impl RunKey {
     }
 
     /// Draws the whole schedule, and runs it for its verdict.
-    fn run<X: Experiment>(&self, experiment: &X, check: &str) -> (Plan<X::Setup, X::Entry>, Trial) {
+    fn run<X: Experiment>(&self, experiment: &X, check: &str) -> (Schedule<X::Setup, X::Entry>, Trial) {
         let _run = narration::begin(check, || (self.run_id(None, self.digest(experiment)), None));
         let plan = self.plan(experiment);
         let trial = experiment.run(self.run_seed, &plan, Detail::Verdict);
         (plan, trial)
     }
 
-    fn plan<X: Experiment>(&self, experiment: &X) -> Plan<X::Setup, X::Entry> {
+    fn plan<X: Experiment>(&self, experiment: &X) -> Schedule<X::Setup, X::Entry> {
         let mut plan = experiment.draw_for_the_code(self.run_seed, self.index);
         for point in &self.crashes {
             plan.entries.extend(experiment.crash(&plan, *point));
@@ -180,7 +180,7 @@ pub fn examine_schedules<X: Experiment>(
 }
 
 /// A run, with its key and its schedule.
-type KeyedTrial<X> = (RunKey, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>, Trial);
+type KeyedTrial<X> = (RunKey, Schedule<<X as Experiment>::Setup, <X as Experiment>::Entry>, Trial);
 
 /// The first of these schedules whose violation is a [good example](Experiment::is_good_example). Only a few are tried,
 /// because the verdict is known already.
@@ -231,7 +231,7 @@ fn run_until_found<X: Experiment, T>(
     seed: u64,
     indices: &[u64],
     evidence: &mut Evidence,
-    mut found: impl FnMut(&RunKey, &Plan<X::Setup, X::Entry>, &Trial) -> Option<T>,
+    mut found: impl FnMut(&RunKey, &Schedule<X::Setup, X::Entry>, &Trial) -> Option<T>,
 ) -> Option<T> {
     let mut follow_ups = FollowUps::default();
     let mut drawn = indices.iter().map(|&index| FollowUp { index, crashes: Vec::new() });
@@ -305,7 +305,7 @@ pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
 }
 
 /// A schedule of an experiment, and the source of all randomness in its run.
-pub type DrawnSchedule<X> = (Seed, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>);
+pub type DrawnSchedule<X> = (Seed, Schedule<<X as Experiment>::Setup, <X as Experiment>::Entry>);
 
 /// The schedule that a token stands for.
 ///
@@ -332,14 +332,19 @@ pub fn digest_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u
 struct Case<'a, X: Experiment> {
     experiment: &'a X,
     run_seed: Seed,
-    plan: Plan<X::Setup, X::Entry>,
+    plan: Schedule<X::Setup, X::Entry>,
     run_id: RunId,
     entries_before: usize,
 }
 
 impl<'a, X: Experiment> Case<'a, X> {
     /// `None` if `whole` lacks an entry or a number of the reduction.
-    fn new(experiment: &'a X, key: &RunKey, whole: &Plan<X::Setup, X::Entry>, reduction: Reduction) -> Option<Self> {
+    fn new(
+        experiment: &'a X,
+        key: &RunKey,
+        whole: &Schedule<X::Setup, X::Entry>,
+        reduction: Reduction,
+    ) -> Option<Self> {
         let plan = reduction.of(experiment, whole)?;
         let entries_before = whole.entries.len();
         let RunKey { seed, index, ref crashes, run_seed } = *key;
@@ -415,7 +420,7 @@ pub(crate) fn is_repeated(index: u64) -> bool {
 fn confirm_and_shrink<X: Experiment>(
     experiment: &X,
     key: &RunKey,
-    plan: &Plan<X::Setup, X::Entry>,
+    plan: &Schedule<X::Setup, X::Entry>,
     trial: &Trial,
     is_repeated: bool,
     on_progress: &mut dyn FnMut(RunProgress),

@@ -21,8 +21,8 @@ mod examine;
 mod follow_up;
 mod minimize;
 pub mod narration;
-mod plan;
 pub mod property;
+mod schedule;
 pub mod shrink;
 pub mod token;
 mod trial;
@@ -31,9 +31,9 @@ pub use examine::{
     DrawnSchedule, Failure, Finding, Options, digest_of, examine, examine_schedules, examine_without_follow_ups,
     is_kept, plan_of, probe, replay, replay_edited, run_id_of,
 };
-pub use plan::Plan;
 pub use report::coverage::{Gap, Gaps};
 pub use report::token::{Lowered, Quantity};
+pub use schedule::Schedule;
 pub use token::{RunId, Token, TokenError};
 pub use trial::{
     Detail, Evidence, Experiment, Intervals, Outcome, Remark, Resolved, RunProgress, Trial, Verdict, Violation,

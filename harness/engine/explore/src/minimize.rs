@@ -14,7 +14,6 @@
 use report::token::{Lowered, Quantity};
 use sim::Seed;
 
-use crate::plan::Plan;
 use crate::shrink::shrink;
 use crate::trial::{Detail, Experiment, Outcome, Resolved, RunProgress, Trial};
 
@@ -28,7 +27,7 @@ const LOWERING_BUDGET: u64 = 100_000;
 /// With more entries than this, their numbers are not what makes a story long.
 const FEW_ENTRIES: usize = 24;
 
-type Schedule<X> = Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>;
+type Schedule<X> = crate::Schedule<<X as Experiment>::Setup, <X as Experiment>::Entry>;
 
 /// A smaller version of a generated schedule: the entries that remain, and the numbers that were lowered.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,7 +45,7 @@ impl Reduction {
     /// The reduced schedule; `None` if the schedule lacks one of its entries or numbers.
     pub fn of<X: Experiment>(&self, experiment: &X, original: &Schedule<X>) -> Option<Schedule<X>> {
         let entries = self.kept.iter().map(|index| original.entries.get(*index).cloned()).collect::<Option<_>>()?;
-        let kept = Plan { setup: original.setup.clone(), entries };
+        let kept = crate::Schedule { setup: original.setup.clone(), entries };
         self.lowered.iter().try_fold(kept, |plan, number| match *number {
             // The index after the last entry stands for the end of all faults.
             Lowered { what: Quantity::Start, place, to } if place == original.entries.len() => {
@@ -278,10 +277,10 @@ mod tests {
     impl Experiment for Calls {
         type Entry = u64;
         type Setup = ();
-        fn draw(&self, _: Seed, _: u64) -> Plan<(), u64> {
-            Plan { setup: (), entries: vec![0, 599, 4] }
+        fn draw(&self, _: Seed, _: u64) -> crate::Schedule<(), u64> {
+            crate::Schedule { setup: (), entries: vec![0, 599, 4] }
         }
-        fn run(&self, _: Seed, plan: &Plan<(), u64>, _: Detail) -> Trial {
+        fn run(&self, _: Seed, plan: &crate::Schedule<(), u64>, _: Detail) -> Trial {
             let mut trace = Trace::new(["toy"]);
             trace.note(0, Lane(0), Tone::Plain, format!("{:?}", plan.entries));
             let is_broken = plan.entries.iter().any(|calls| *calls > 7);
@@ -294,7 +293,7 @@ mod tests {
         fn needs(&self) -> &[&'static str] {
             &[]
         }
-        fn lowered(&self, plan: &Plan<(), u64>, number: Lowered) -> Option<Plan<(), u64>> {
+        fn lowered(&self, plan: &crate::Schedule<(), u64>, number: Lowered) -> Option<crate::Schedule<(), u64>> {
             let mut plan = plan.clone();
             number.set(plan.entries.get_mut(number.place).filter(|_| number.what == Quantity::Count)?, 1)?;
             Some(plan)
@@ -307,11 +306,11 @@ mod tests {
     impl Experiment for Waiting {
         type Entry = u64;
         type Setup = ();
-        fn draw(&self, _: Seed, _: u64) -> Plan<(), u64> {
-            Plan { setup: (), entries: (0..200).collect() }
+        fn draw(&self, _: Seed, _: u64) -> crate::Schedule<(), u64> {
+            crate::Schedule { setup: (), entries: (0..200).collect() }
         }
-        fn run(&self, seed: Seed, plan: &Plan<(), u64>, detail: Detail) -> Trial {
-            let calls = Plan { setup: (), entries: vec![if plan.entries.contains(&7) { 8 } else { 0 }] };
+        fn run(&self, seed: Seed, plan: &crate::Schedule<(), u64>, detail: Detail) -> Trial {
+            let calls = crate::Schedule { setup: (), entries: vec![if plan.entries.contains(&7) { 8 } else { 0 }] };
             Trial { cost: SHRINKING_BUDGET + 1, ..Calls.run(seed, &calls, detail) }
         }
         fn schedules(&self) -> u64 {

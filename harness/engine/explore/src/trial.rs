@@ -3,14 +3,13 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::Arc;
 
 use report::token::Lowered;
 use report::{Panic, Text};
 use sim::crash_point::CrashPoint;
 use sim::{EventId, Lane, NodeId, Seed, Trace};
-
-use crate::plan::Plan;
 
 /// The test of one promise.
 ///
@@ -24,17 +23,17 @@ pub trait Experiment {
     type Setup: Clone + fmt::Debug;
 
     /// The schedule with this number.
-    fn draw(&self, seed: Seed, index: u64) -> Plan<Self::Setup, Self::Entry>;
+    fn draw(&self, seed: Seed, index: u64) -> crate::Schedule<Self::Setup, Self::Entry>;
 
     /// The same schedule, with the times that are worst for the code under test, if its scenario looks for those. This
     /// is the one that is run. A token has the digest of the [drawn](Experiment::draw) one, so it outlives a change of
     /// that code.
-    fn draw_for_the_code(&self, seed: Seed, index: u64) -> Plan<Self::Setup, Self::Entry> {
+    fn draw_for_the_code(&self, seed: Seed, index: u64) -> crate::Schedule<Self::Setup, Self::Entry> {
         self.draw(seed, index)
     }
 
     /// Runs a schedule. With [`Detail::Story`] the trace is complete; otherwise it may be [quiet](Trace::quietly).
-    fn run(&self, seed: Seed, plan: &Plan<Self::Setup, Self::Entry>, detail: Detail) -> Trial;
+    fn run(&self, seed: Seed, plan: &crate::Schedule<Self::Setup, Self::Entry>, detail: Detail) -> Trial;
 
     /// How many schedules are needed for a verdict.
     fn schedules(&self) -> u64;
@@ -44,16 +43,16 @@ pub trait Experiment {
 
     /// The entry for one more crash in this schedule, if the promise must still hold with it. A schedule is run again
     /// with crashes at the [points](sim::crash_point) that it has passed.
-    fn crash(&self, _plan: &Plan<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
+    fn crash(&self, _plan: &crate::Schedule<Self::Setup, Self::Entry>, _point: CrashPoint) -> Option<Self::Entry> {
         None
     }
 
     /// The schedule with one number made smaller, if it has that number and the promise must still hold then.
     fn lowered(
         &self,
-        _plan: &Plan<Self::Setup, Self::Entry>,
+        _plan: &crate::Schedule<Self::Setup, Self::Entry>,
         _number: Lowered,
-    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+    ) -> Option<crate::Schedule<Self::Setup, Self::Entry>> {
         None
     }
 
@@ -83,14 +82,14 @@ pub trait Experiment {
     /// that follows moved up. It is `None` unless that is sooner, and the promise must still hold then.
     fn with_faults_over(
         &self,
-        _plan: &Plan<Self::Setup, Self::Entry>,
+        _plan: &crate::Schedule<Self::Setup, Self::Entry>,
         _at_ms: u64,
-    ) -> Option<Plan<Self::Setup, Self::Entry>> {
+    ) -> Option<crate::Schedule<Self::Setup, Self::Entry>> {
         None
     }
 
     /// Identifies a schedule in a token. The default hashes its data, so a token survives a change of wording.
-    fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
+    fn digest(&self, plan: &crate::Schedule<Self::Setup, Self::Entry>) -> u32 {
         plan.digest()
     }
 }
@@ -128,7 +127,7 @@ pub enum RunProgress {
     Schedule(u64),
     /// A search has done this much work: global states of a small cluster, handler calls or walks, depending on the
     /// search.
-    Situations(u64),
+    States(u64),
     /// A run that is not a new schedule has ended: a repetition, or a failing schedule with fewer entries.
     Aside,
     /// All runs are over, and the finding is being described and drawn. The code under test is not involved in that.
@@ -203,6 +202,8 @@ pub struct Violation {
     pub promise: Option<&'static str>,
     /// The title of the item of the contract's fine print that the violation depends on.
     pub fine_print: Option<&'static str>,
+    /// A hash of what the violation [is about](Violation::is_about), such as one request.
+    pub subject: Option<u64>,
     /// Whether the sentence says which layer of an exercise with layers may be the cause.
     pub names_a_layer: bool,
 }
@@ -340,11 +341,25 @@ impl Violation {
         self
     }
 
+    /// Says what the violation is about. A monitor knows no events, so it finds them later with [`is_about`](Self::is_about).
+    pub fn with_subject(self, subject: impl Hash) -> Self {
+        Violation { subject: Some(hash_of(subject)), ..self }
+    }
+
+    /// Whether this is its [subject](Self::with_subject).
+    pub fn is_about(&self, subject: impl Hash) -> bool {
+        self.subject == Some(hash_of(subject))
+    }
+
     /// Marks the earlier `event` as needed to understand the violation.
     pub fn because(mut self, event: EventId) -> Self {
         self.because = self.because.iter().copied().chain([event]).collect();
         self
     }
+}
+
+fn hash_of(value: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
 }
 
 /// Counts of what happened, by name. Without them, a check that saw nothing would pass.

@@ -14,7 +14,8 @@ pub enum Gap {
     /// The search tries only some runs by design, as an adversary and random walks do.
     Sample,
     /// It has stopped at its limit on global states.
-    Situations,
+    #[serde(rename = "situations")]
+    States,
     /// It has stopped at its limit on calls of the code under test.
     HandlerCalls,
     /// An exchange had too many rounds.
@@ -51,7 +52,7 @@ impl Gap {
     pub fn as_str(self) -> &'static str {
         match self {
             Gap::Sample => "sample",
-            Gap::Situations => "situations",
+            Gap::States => "situations",
             Gap::HandlerCalls => "handler_calls",
             Gap::Rounds => "rounds",
             Gap::Deliveries => "deliveries",

@@ -287,6 +287,7 @@ mod tests {
             let story = Counterexample {
                 happened: text.to_owned(),
                 expected: text.to_owned(),
+                fine_print: Some(text.to_owned()),
                 actual: text.to_owned(),
                 schedule: vec![text.to_owned()],
                 entries_before: 1,

@@ -78,7 +78,7 @@ impl<X: Protocol, R: Monitor<X>> SearchEngine for AdversarySearch<X, R> {
         let mut replays = ReplayBudget::new();
         loop {
             let (found, panics) =
-                panics::watch(|| adversary.next(&mut |state_count| on_progress(RunProgress::Situations(state_count))));
+                panics::watch(|| adversary.next(&mut |state_count| on_progress(RunProgress::States(state_count))));
             let Some(moves) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else {
                 break;
             };

@@ -45,7 +45,7 @@ impl Coverage {
     /// The runs with this many requests and disruptions. A budget drops none of the runs that were finished before it
     /// ran out, but each other gap may.
     fn runs(&self, requests: usize, disruptions: u8) -> String {
-        let is_whole = self.gaps.iter().all(|gap| matches!(gap, Gap::Situations | Gap::HandlerCalls | Gap::Work));
+        let is_whole = self.gaps.iter().all(|gap| matches!(gap, Gap::States | Gap::HandlerCalls | Gap::Work));
         let which = if is_whole { "every run" } else { "a partial search" };
         let disruptions = match disruptions {
             0 => "no fault".to_owned(),
@@ -77,7 +77,7 @@ impl Coverage {
 
     fn gap_text(&self, gap: Gap) -> Option<String> {
         Some(match gap {
-            Gap::Situations => {
+            Gap::States => {
                 format!("stopped at its limit of {} states", thousands(self.bounds.max_states() as u64))
             }
             Gap::HandlerCalls => {

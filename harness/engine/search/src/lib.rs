@@ -210,14 +210,14 @@ impl<X: Protocol, R: Monitor<X>> ClusterRuns<X, R> {
         let mut search = search.unwrap_or_else(|| panic!("a search can begin: {panics:?}"));
         loop {
             let (found, panics) =
-                panics::watch(|| search.next(&mut |state_count| on_progress(RunProgress::Situations(state_count))));
+                panics::watch(|| search.next(&mut |state_count| on_progress(RunProgress::States(state_count))));
             let Some(path) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else {
                 return Ok(search.coverage());
             };
             if !matches!(self.play(&path, &self.rule, path.len()), Finding::Holds) {
                 return Err(path);
             }
-            on_progress(RunProgress::Situations(search.state_count()));
+            on_progress(RunProgress::States(search.state_count()));
         }
     }
 }

@@ -259,12 +259,12 @@ impl<X: Protocol, R: Monitor<X>> Model for TypedModel<X, R> {
 
     fn request_fact(&mut self, which: u8) -> u32 {
         let request = self.decode_request(which);
-        self.intern(FactKind::Request, vec![which], || Fact::Asked(request))
+        self.intern(FactKind::Request, vec![which], || Fact::Request(request))
     }
 
     fn output_fact(&mut self, output: Handle) -> u32 {
         let output = self.host.take_output(output);
-        self.intern(FactKind::Output, output.to_bytes(), || Fact::Told(output))
+        self.intern(FactKind::Output, output.to_bytes(), || Fact::Output(output))
     }
 
     fn view_fact(&mut self, node: NodeId) -> Option<u32> {

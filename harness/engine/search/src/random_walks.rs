@@ -110,11 +110,12 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
     fn model(&self, nodes: u8) -> TypedModel<O::Of, NeverSettled> {
         let requests = (self.requests)().into_iter().map(|request| (At::Any, request)).collect();
         let mut small = SmallCluster::new(vec![(); nodes.into()], requests, BOUNDS);
-        // The nodes may use all of `CALM_MS` to agree, so they are read one millisecond later, and the phase lasts
+        // The nodes may use all of `RECOVERY_MS` to agree, so they are read one millisecond later, and the phase lasts
         // until then.
-        let poll = |node| Poll { after_ms: O::CALM_MS + 1, node, request: (self.requests)().swap_remove(READ.into()) };
+        let poll =
+            |node| Poll { after_ms: O::RECOVERY_MS + 1, node, request: (self.requests)().swap_remove(READ.into()) };
         small.polls = (0..nodes.into()).map(poll).collect();
-        small = small.with_recovery(Recovery { within_ms: O::CALM_MS + 1, request: None });
+        small = small.with_recovery(Recovery { within_ms: O::RECOVERY_MS + 1, request: None });
         let mut model = TypedModel::new(self.nodes, small, NeverSettled);
         model.numbered = O::numbered;
         model
@@ -164,7 +165,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
         while walk.calls() + replayed < max_calls && walk.runs < max_calls && !found.broken.contains_key(&None) {
             if walk.calls() + replayed >= next_progress {
                 next_progress += PROGRESS_EVERY;
-                on_progress(RunProgress::Situations((found.runs + walk.runs) as u64));
+                on_progress(RunProgress::States((found.runs + walk.runs) as u64));
             }
             let Err(Suspect(checks)) = walk.begin().and_then(|()| (kind.lead)(&mut walk)) else { continue };
             // A replay is expensive, so it is made only for a fatal run, which names no check, or for a check without a
@@ -218,11 +219,11 @@ fn replay_with_oracle<O: Oracle>(replayer: &mut Replayer<'_>, moves: &[Move]) ->
             Act::Deliver { from, newer } => {
                 oracle.hears(node, replayer.find_message(from, node, newer).map_or(0, |it| carried_updates[it]))
             }
-            Act::Recovery => oracle.calmed(),
+            Act::Recovery => oracle.recovered(),
         }
-        // A fault-free phase is cut short if the nodes are very busy. They have then not had `CALM_MS` to agree, so the
+        // A fault-free phase is cut short if the nodes are very busy. They have then not had `RECOVERY_MS` to agree, so the
         // run ends without a verdict.
-        let due_us = if act == Act::Recovery { began_us + O::CALM_MS * 1_000 } else { 0 };
+        let due_us = if act == Act::Recovery { began_us + O::RECOVERY_MS * 1_000 } else { 0 };
         if began_us > MAX_WALK_US || replayer.play_move(next).is_err() || replayer.now_us <= due_us {
             break;
         }
@@ -281,7 +282,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> SearchEngine for WalksOfCheck<O> {
         };
         let only = |kept: &[usize]| kept.iter().map(|index| moves[*index]).collect::<Vec<_>>();
         let kept = shrink(moves.len(), |kept| {
-            on_progress(RunProgress::Situations(*runs as u64));
+            on_progress(RunProgress::States(*runs as u64));
             let played = self.walks.play(*nodes, &only(kept), Detail::Verdict);
             played.is_fatal() || self.is_among(played.blamed)
         });

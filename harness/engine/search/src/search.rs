@@ -202,7 +202,7 @@ impl<'a> Search<'a> {
 
     /// The budget that is used up, if one is.
     fn exhausted_budget(&self) -> Option<Gap> {
-        let state_limit = (self.frontier.len() > self.bounds.max_states()).then_some(Gap::Situations);
+        let state_limit = (self.frontier.len() > self.bounds.max_states()).then_some(Gap::States);
         let call_limit = (self.cache.calls() > self.settings.max_handler_calls).then_some(Gap::HandlerCalls);
         state_limit.or(call_limit).or((self.work() > self.max_work).then_some(Gap::Work))
     }

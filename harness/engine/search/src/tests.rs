@@ -1,7 +1,7 @@
 //! Tests of the exhaustive search, on a [lock] that a node gets by the votes of a majority. Each test plants a [`Bug`],
 //! and checks that a search with the right faults finds it, and that others don't.
 //!
-//! `Fact::Asked` is a request for the lock, and `Fact::Told` is a node's output that it is taken. `Recovery` is a final
+//! `Fact::Request` is a request for the lock, and `Fact::Output` is a node's output that it is taken. `Recovery` is a final
 //! phase without faults.
 
 mod deep;
@@ -37,7 +37,7 @@ struct MutualExclusion {
 impl Monitor<Locking> for MutualExclusion {
     fn see(&mut self, node: NodeId, fact: &Fact<Locking>) -> Verdict {
         match fact {
-            Fact::Told(true) if *self.holder.get_or_insert(node) != node && !self.allows_many => {
+            Fact::Output(true) if *self.holder.get_or_insert(node) != node && !self.allows_many => {
                 Err(Violation::new(format!("{node} has it as well"), "one", "two"))
             }
             _ => Ok(()),
@@ -53,7 +53,7 @@ struct EventuallyAcquired {
 
 impl Monitor<Locking> for EventuallyAcquired {
     fn see(&mut self, _: NodeId, fact: &Fact<Locking>) -> Verdict {
-        self.holds_lock |= matches!(fact, Fact::Told(true));
+        self.holds_lock |= matches!(fact, Fact::Output(true));
         Ok(())
     }
 
@@ -228,7 +228,7 @@ struct AtMost(usize);
 
 impl Monitor<Locking> for AtMost {
     fn see(&mut self, _: NodeId, fact: &Fact<Locking>) -> Verdict {
-        let left = self.0.checked_sub(matches!(fact, Fact::Told(true)).into());
+        let left = self.0.checked_sub(matches!(fact, Fact::Output(true)).into());
         self.0 = left.ok_or_else(|| Violation::new("one too many has it", "fewer", "more"))?;
         Ok(())
     }
@@ -343,15 +343,15 @@ struct BothOrNeither {
 impl Monitor<Locking> for BothOrNeither {
     fn see(&mut self, node: NodeId, fact: &Fact<Locking>) -> Verdict {
         match fact {
-            Fact::Told(_) if node.index() > 0 => drop(self.told.insert(node)),
-            Fact::Asked(_) => return self.settled(),
+            Fact::Output(_) if node.index() > 0 => drop(self.told.insert(node)),
+            Fact::Request(_) => return self.settled(),
             _ => {}
         }
         Ok(())
     }
 
     fn explain(violation: Violation, seen: &[Seen<'_, Locking>]) -> Violation {
-        let told = seen.iter().filter(|seen| matches!(seen.fact, Fact::Told(_)));
+        let told = seen.iter().filter(|seen| matches!(seen.fact, Fact::Output(_)));
         let told: Vec<String> = told.map(|seen| format!("{} at {} ms", seen.node, seen.at_us / 1_000)).collect();
         Violation { happened: format!("{}: {}", violation.happened, told.join(", ")), ..violation }
     }

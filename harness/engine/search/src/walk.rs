@@ -53,7 +53,7 @@ pub trait Oracle: Clone + Default + 'static {
     type Of: Protocol;
 
     /// How long the nodes may take to agree once there are no faults, in milliseconds.
-    const CALM_MS: u64;
+    const RECOVERY_MS: u64;
 
     /// The request with this serial number as its id. A walk makes the same few requests many times.
     fn numbered(request: <Self::Of as Protocol>::Input, number: u32) -> <Self::Of as Protocol>::Input;
@@ -76,7 +76,7 @@ pub trait Oracle: Clone + Default + 'static {
 
     /// A fault-free phase begins. Its deliveries are not reported, so from here on the oracle has to assume that every
     /// node has heard from all others. The next answers are those of reads at the end of the phase.
-    fn calmed(&mut self);
+    fn recovered(&mut self);
 
     /// Judges the cluster after those reads, given the bytes on each disk.
     ///
@@ -305,7 +305,7 @@ impl<'a, O: Oracle> Walk<'a, O> {
         self.run_without_faults(0)
     }
 
-    /// Approximates `CALM_MS` without faults by rounds of timers and deliveries. It ends early once no node has written
+    /// Approximates `RECOVERY_MS` without faults by rounds of timers and deliveries. It ends early once no node has written
     /// for `quiet_rounds` rounds in a row and the oracle accepts the answers.
     ///
     /// The whole phase is recorded as one move. A replay runs it for its full time with real timers, and only that can
@@ -315,7 +315,7 @@ impl<'a, O: Oracle> Walk<'a, O> {
         self.moves.push(Move { node: 0, act: Act::Recovery, crash_point: None });
         // This tells the oracle that every node may know whatever any node knows. No update is made during the phase,
         // so its deliveries can add nothing to that, and `round` need not report them with `hears`.
-        self.now.oracle.calmed();
+        self.now.oracle.recovered();
         let mut spent_us = [0; MAX_NODES];
         let mut quiet = 0;
         for _ in 0..MAX_ROUNDS {
@@ -341,7 +341,7 @@ impl<'a, O: Oracle> Walk<'a, O> {
         let mut wrote = false;
         // Cached states have only approximate times, so a node gets twice its deadline. The factor is only a margin
         // against needless replays, which apply the exact deadline.
-        for (node, spent_us) in (0..self.nodes).zip(spent_us).filter(|(_, us)| **us < 2 * O::CALM_MS * 1_000) {
+        for (node, spent_us) in (0..self.nodes).zip(spent_us).filter(|(_, us)| **us < 2 * O::RECOVERY_MS * 1_000) {
             let outcome = self.step(node, Input::Rest { all: true })?;
             *spent_us += self.cache.at(outcome).passed_us;
             wrote |= self.cache.at(outcome).wrote;

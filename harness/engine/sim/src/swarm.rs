@@ -124,7 +124,7 @@ pub struct Swarm {
     /// The maximum number of faults.
     pub most: usize,
     /// The nodes that may crash; all nodes if empty.
-    pub mortal: Vec<NodeId>,
+    pub may_crash: Vec<NodeId>,
     /// The greatest drift of clocks, in parts per million.
     pub drift_ppm: i32,
     /// The greatest error of wall clocks, in milliseconds.
@@ -139,7 +139,7 @@ impl Swarm {
             kinds: kinds.to_vec(),
             until_ms,
             most: 6,
-            mortal: Vec::new(),
+            may_crash: Vec::new(),
             drift_ppm: 1_000,
             clock_error_ms: 1_000,
         }
@@ -216,8 +216,8 @@ impl Swarm {
     }
 
     fn crash(&self, random: &mut Random) -> Fault {
-        let mortal = if self.mortal.is_empty() { &self.nodes } else { &self.mortal };
-        let node = *mortal.choose(random).expect("somebody may crash");
+        let may_crash = if self.may_crash.is_empty() { &self.nodes } else { &self.may_crash };
+        let node = *may_crash.choose(random).expect("somebody may crash");
         let moment = random.weighted(&[
             (3, CrashMoment::AnyTime),
             (2, CrashMoment::BeforeSend),

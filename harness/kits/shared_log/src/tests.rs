@@ -142,7 +142,7 @@ fn run(seed: u64, kind: LogKind) {
     let host = Local::<Recording, Node<_, Recorder>>::new((0..nodes).map(config).collect(), view);
     let mut world = World::<Recording>::new(Setup::of(Seed::new(seed), nodes), Box::new(host));
     let kinds: Vec<Kind> = Kind::ANY.into_iter().filter(|kind| *kind != Kind::Clock).collect();
-    let swarm = Swarm { mortal: group.members.clone(), ..Swarm::of(nodes, &kinds, HEAL_MS) };
+    let swarm = Swarm { may_crash: group.members.clone(), ..Swarm::of(nodes, &kinds, HEAL_MS) };
     let is_allowed = |fault: &Fault| match fault {
         Fault::Pause { node, .. } | Fault::SlowNode { node, .. } | Fault::Drift { node, .. } => Some(*node) != keeper,
         _ => true,

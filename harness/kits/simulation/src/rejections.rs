@@ -44,12 +44,12 @@ pub(crate) enum Turn {
 impl Attempts {
     pub fn see(&mut self, system: &System, node: NodeId, fact: &Fact<Own>) -> Option<Turn> {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.see_attempt(node, request);
                 None
             }
-            Fact::Told(output) if system.is_rejection(output) => self.see_rejection(system, node, output),
-            Fact::Told(output) => self.see_result(system, output),
+            Fact::Output(output) if system.is_rejection(output) => self.see_rejection(system, node, output),
+            Fact::Output(output) => self.see_result(system, output),
             _ => None,
         }
     }
@@ -119,7 +119,7 @@ pub(crate) fn judge(object: &Object, facts: &[Seen<'_, Own>], limits: Limits) ->
     let mut attempts = Attempts::default();
     let mut asked: BTreeMap<&Request, Vec<usize>> = BTreeMap::new();
     for (index, seen) in facts.iter().enumerate() {
-        if let Fact::Asked(request) = seen.fact {
+        if let Fact::Request(request) = seen.fact {
             asked.entry(request).or_default().push(index);
         }
         match attempts.see(&object.0, seen.node, seen.fact) {
@@ -185,7 +185,7 @@ impl Run<'_> {
     fn answered_anyway(&self, request: &Request, answer: usize) -> Violation {
         let operation = self.left_out.iter().rfind(|it| it.request == *request).expect("the request was rejected");
         let Seen { at_us, node, event, fact } = self.facts[answer];
-        let Fact::Told(output) = fact else { unreachable!("only an output answers a request") };
+        let Fact::Output(output) = fact else { unreachable!("only an output answers a request") };
         let happened = format!(
             "at {} ms {node} answered {}, although {}",
             ms_of_us(at_us),

@@ -71,14 +71,14 @@ impl Conditions {
         let mut nobody = Vec::new();
         let unanswered = unanswered.as_mut().unwrap_or(&mut nobody);
         match fact {
-            Fact::Asked(request) if !requests.contains(request) => {
+            Fact::Request(request) if !requests.contains(request) => {
                 requests.push(request.clone());
                 answers.iter_mut().for_each(|answers| answers.see_request(request));
                 unanswered.push((node, request.clone()));
                 self.changed = self.changed.with(Part::Requests).with(Part::Unanswered);
                 self.used = self.used.with(Part::Requests).with(Part::Unanswered);
             }
-            Fact::Told(output) => {
+            Fact::Output(output) => {
                 outputs.push((node, output.value.clone()));
                 if let Some(position) = unanswered.iter().position(|(_, request)| system.is_answer(request, output)) {
                     unanswered.remove(position);
@@ -234,8 +234,8 @@ fn contradiction_in(system: &System, history: &History<Own>) -> Option<String> {
     let mut answers = FirstAnswers::default();
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(request) => answers.see_request(request),
-            Fact::Told(output) => answers.see_output(output, |it| system.is_answer(it, output)),
+            Fact::Request(request) => answers.see_request(request),
+            Fact::Output(output) => answers.see_output(output, |it| system.is_answer(it, output)),
             _ => {}
         }
     }

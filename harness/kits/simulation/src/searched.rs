@@ -31,7 +31,7 @@ impl<E: SearchEngine> SearchEngine for Followed<E> {
     fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
         let mut shown = 0;
         let (result, gaps) = self.engine.examine_with_gaps(deep, &mut |step| {
-            if let RunProgress::Situations(count) = step
+            if let RunProgress::States(count) = step
                 && count / PROGRESS_EVERY > shown
             {
                 shown = count / PROGRESS_EVERY;
@@ -66,7 +66,7 @@ pub(crate) fn completeness(system: &System) -> Option<String> {
         return system.search.map(|_| "none, because a search does not test `eventually`".to_owned());
     };
     let faults = &system.faults;
-    Some(if gaps.contains(&Gap::Situations) || gaps.contains(&Gap::HandlerCalls) {
+    Some(if gaps.contains(&Gap::States) || gaps.contains(&Gap::HandlerCalls) {
         format!(
             "stopped at its limit. Raise `search_states({})`, or lower `search_requests` or `search_disruptions`",
             thousands(system.search_bounds().max_states as u64).replace(',', "_")

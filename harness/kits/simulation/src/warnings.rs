@@ -106,7 +106,7 @@ impl Warnings {
 
     /// In a run without faults, no clock differs from the time of the run.
     fn senders_without_end<X: Workload>(&self, history: &History<X>) -> Vec<NodeId> {
-        let last_request = history.facts.iter().rfind(|it| matches!(it.fact, Fact::Asked(_)));
+        let last_request = history.facts.iter().rfind(|it| matches!(it.fact, Fact::Request(_)));
         let last_cause_ms = last_request.map_or(0, |it| it.at_ms()).max(self.last_timer_ms.get());
         let end_ms = history.run.end_ms;
         if end_ms < last_cause_ms + ENDLESS_MS {

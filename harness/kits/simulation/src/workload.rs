@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use harness::processes::{Fact, History, Run, Schedule, Step, Tally, TimedFact, Workload};
+use harness::processes::{Fact, History, Run, Schedule, Shrinking, Step, Tally, TimedFact, Workload};
 use harness::short_run::Stages;
 use sim::NodeId;
 
@@ -70,11 +70,11 @@ impl Tally<Own> for Retries {
     fn see(&mut self, observed: &TimedFact<Own>) {
         let node = observed.node;
         match &observed.fact {
-            Fact::Asked(request) if !self.answered.contains(request) => {
+            Fact::Request(request) if !self.answered.contains(request) => {
                 let number = self.open.get(request).map_or(1, |last| last.number + 1);
                 self.open.insert(request.clone(), Attempt { number, at_ms: observed.at_ms(), node });
             }
-            Fact::Told(output) => {
+            Fact::Output(output) => {
                 if let Some(request) = self.open.keys().find(|request| self.system.is_answer(request, output)).cloned()
                 {
                     self.open.remove(&request);
@@ -125,8 +125,7 @@ impl Workload for Own {
     const DURABLE: &[&str] = &[SAFETY, LIVENESS];
     // A node's `Hash` may leave out a field that a condition reads.
     const RECORDS_EVERY_VIEW: bool = true;
-    const FEWER_REPETITIONS: bool = true;
-    const FAULTS_MAY_END_SOONER: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     // A project has no stages.
     const SHORT_RUNS: Option<Stages> = Some(Stages::new(&[]));
 
@@ -157,7 +156,7 @@ impl Workload for Own {
         if is_steered || system.may_restart(node) { u64::MAX } else { 0 }
     }
 
-    fn most_events(run: &Run<Handle>) -> u64 {
+    fn max_events(run: &Run<Handle>) -> u64 {
         let links = run.nodes.pow(2) as u64;
         let seconds = run.end_ms.max(run.extra.effort.run_length_ms).div_ceil(1_000);
         sim::Limits::default().events + MAX_EVENTS_PER_LINK_AND_S * links * seconds

@@ -1,7 +1,7 @@
 //! Clients that retry until they are answered. Each makes one request at a time, and tries one node after another if
 //! necessary.
 //!
-//! The clients' state is derived from the history of the run, in which `Fact::Asked` is a request and `Fact::Told` is a
+//! The clients' state is derived from the history of the run, in which `Fact::Request` is a request and `Fact::Output` is a
 //! node's output. A [`Tally`] is such a state, which is updated with each new fact.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -84,7 +84,7 @@ struct ClientState {
 impl<W: RetryingWorkload> Tally<W> for ClientStates {
     fn see(&mut self, observed: &TimedFact<W>) {
         match &observed.fact {
-            Fact::Asked(input) => {
+            Fact::Request(input) => {
                 let Some(id) = W::id(input) else { return };
                 self.asked_ms.insert((id, observed.node), observed.at_ms());
                 if !self.answered.contains(&id) {
@@ -99,7 +99,7 @@ impl<W: RetryingWorkload> Tally<W> for ClientStates {
                     client.redirect = None;
                 }
             }
-            Fact::Told(output) => {
+            Fact::Output(output) => {
                 let (id, reply) = W::reply(output);
                 let client = self.clients.entry(id.client).or_default();
                 if let Reply::Elsewhere(other) = reply {
@@ -128,7 +128,7 @@ pub fn asked_ms<W: RetryingWorkload>(id: RequestId, node: NodeId, history: &Hist
 
 /// Whether the last fact is an answer, and no client waits for another answer.
 pub fn is_everybody_answered<W: RetryingWorkload>(history: &History<W>) -> bool {
-    let is_reply = |fact: &Fact<W>| matches!(fact, Fact::Told(output) if W::reply(output).1 == Reply::Answer);
+    let is_reply = |fact: &Fact<W>| matches!(fact, Fact::Output(output) if W::reply(output).1 == Reply::Answer);
     history.facts.last().is_some_and(|observed| is_reply(&observed.fact))
         && history.tally(|all: &ClientStates| all.waiting.is_empty())
 }
@@ -195,8 +195,8 @@ pub fn late<W: RetryingWorkload>(request: &W::Input, history: &History<W>) -> St
 pub fn is_one_at_a_time<W: RetryingWorkload>(history: &History<W>) -> bool {
     let mut turns = Turns::default();
     history.facts.iter().all(|observed| match &observed.fact {
-        Fact::Asked(input) => W::id(input).is_none_or(|id| turns.ask(id)),
-        Fact::Told(output) => {
+        Fact::Request(input) => W::id(input).is_none_or(|id| turns.ask(id)),
+        Fact::Output(output) => {
             if let (id, Reply::Answer) = W::reply(output) {
                 turns.answered.insert(id);
             }
@@ -235,12 +235,12 @@ pub struct Answered {
 impl<W: RetryingWorkload<Input: fmt::Display>> Monitor<W> for Answered {
     fn see(&mut self, _: NodeId, fact: &Fact<W>) -> Verdict {
         match fact {
-            Fact::Asked(input) => {
+            Fact::Request(input) => {
                 if let Some(id) = W::id(input).filter(|id| !self.done.contains(id) && !self.open.contains_key(id)) {
                     self.open.insert(id, input.to_string());
                 }
             }
-            Fact::Told(output) => {
+            Fact::Output(output) => {
                 let (id, reply) = W::reply(output);
                 if reply == Reply::Answer {
                     self.open.remove(&id);
@@ -268,10 +268,10 @@ impl<W: RetryingWorkload<Input: fmt::Display>> Monitor<W> for Answered {
         history.iter().for_each(|observed| drop(rule.see(observed.node, observed.fact)));
         let Some(id) = rule.open.keys().next().copied() else { return violation };
         let attempts =
-            history.iter().filter(|observed| matches!(observed.fact, Fact::Asked(input) if W::id(input) == Some(id)));
+            history.iter().filter(|observed| matches!(observed.fact, Fact::Request(input) if W::id(input) == Some(id)));
         let first = attempts.clone().next().expect("an open request was made");
         let redirects =
-            history.iter().filter(|observed| matches!(observed.fact, Fact::Told(output) if W::reply(output).0 == id));
+            history.iter().filter(|observed| matches!(observed.fact, Fact::Output(output) if W::reply(output).0 == id));
         let actual = format!(
             "the client made {}, starting at {} ms, and got {} but no result",
             plural(attempts.count() as u64, "attempt"),

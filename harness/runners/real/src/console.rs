@@ -108,7 +108,7 @@ impl Console<'_> {
         match &fact.sight {
             RealFact::Shows(now) => *view = Some(now.clone()),
             RealFact::Crashed => *view = None,
-            RealFact::Asked(_) | RealFact::Told(_) | RealFact::Heard(..) => {}
+            RealFact::Request(_) | RealFact::Output(_) | RealFact::Heard(..) => {}
         }
         if self.store.is_none() {
             self.session.observe(fact);

@@ -80,7 +80,7 @@ impl Session {
 
     /// The client knows of its requests from the moment it makes them, and need not hear that they have arrived.
     pub fn observe(&mut self, fact: &TimedRealFact) {
-        if !matches!(fact.sight, RealFact::Asked(_)) {
+        if !matches!(fact.sight, RealFact::Request(_)) {
             self.record(Record::Saw(fact.clone()));
             self.client.see(fact);
         }

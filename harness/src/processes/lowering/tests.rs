@@ -7,7 +7,7 @@ use sim::Protocol;
 use sim::disk::Keep;
 
 use super::*;
-use crate::processes::{History, Run, Step};
+use crate::processes::{History, Run, Shrinking, Step};
 
 /// A workload whose requests are plain ids. It allows every kind of lowering, and clusters of two or three nodes.
 struct Ids;
@@ -24,9 +24,7 @@ impl Workload for Ids {
     type Ask = u64;
     type Extra = ();
 
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
-    const FEWER_NODES: &[usize] = &[2, 3];
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults().fewer_nodes(&[2, 3]);
 
     fn values(ask: &mut u64) -> Vec<&mut u64> {
         vec![ask]

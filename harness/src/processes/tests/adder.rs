@@ -69,7 +69,7 @@ impl Workload for Adding {
 
     const WEIGHS_DISKS: bool = true;
 
-    fn most_messages(_: &Run) -> u64 {
+    fn max_messages(_: &Run) -> u64 {
         10
     }
 
@@ -107,7 +107,7 @@ struct Requests(usize);
 
 impl Tally<Adding> for Requests {
     fn see(&mut self, observed: &TimedFact<Adding>) {
-        self.0 += usize::from(matches!(observed.fact, Fact::Asked(_)));
+        self.0 += usize::from(matches!(observed.fact, Fact::Request(_)));
     }
 }
 

@@ -13,7 +13,7 @@ use crate::processes::answer_kinds::{AnswerKinds, Id, Kind, RIGHT_KIND, Scope, W
 use crate::processes::linearizable::{Linearizable, LinearizableWorkload};
 use crate::processes::{Clients, Entry, Fact, History, Monitor, Run, Schedule, Seen, Step, Workload};
 use crate::simulation::n;
-use Fact::{Asked, Told};
+use Fact::{Output, Request};
 use Word::{Read, Write};
 
 /// A request of client 1 with its number, or an answer to such a request. The number 0 stands for no id.
@@ -96,22 +96,22 @@ fn is_accepted(scope: Scope, facts: &[Fact<Storing>]) -> bool {
 fn the_scope_says_which_wrong_answers_are_violations() {
     let scopes = [Scope::EveryAnswer, Scope::UntilNextRequest, Scope::FirstAnswer];
     let accepted = |facts: &[Fact<Storing>]| scopes.map(|scope| is_accepted(scope, facts));
-    assert_eq!(accepted(&[Asked(Read(1)), Told(Read(1)), Asked(Read(1)), Told(Read(1))]), [true; 3]);
-    assert_eq!(accepted(&[Asked(Read(1)), Told(Write(1))]), [false; 3]);
-    assert_eq!(accepted(&[Asked(Write(1)), Asked(Write(1)), Told(Read(1))]), [false; 3]);
-    assert_eq!(accepted(&[Asked(Read(1)), Told(Read(1)), Told(Write(1))]), [false, false, true]);
-    let late_copy = [Asked(Read(1)), Told(Read(1)), Asked(Write(2)), Asked(Read(1)), Told(Write(1))];
+    assert_eq!(accepted(&[Request(Read(1)), Output(Read(1)), Request(Read(1)), Output(Read(1))]), [true; 3]);
+    assert_eq!(accepted(&[Request(Read(1)), Output(Write(1))]), [false; 3]);
+    assert_eq!(accepted(&[Request(Write(1)), Request(Write(1)), Output(Read(1))]), [false; 3]);
+    assert_eq!(accepted(&[Request(Read(1)), Output(Read(1)), Output(Write(1))]), [false, false, true]);
+    let late_copy = [Request(Read(1)), Output(Read(1)), Request(Write(2)), Request(Read(1)), Output(Write(1))];
     assert_eq!(accepted(&late_copy), [false, true, true]);
-    assert_eq!(accepted(&[Asked(Read(1)), Told(Write(2))]), [true; 3], "it answers no request");
+    assert_eq!(accepted(&[Request(Read(1)), Output(Write(2))]), [true; 3], "it answers no request");
 }
 
 #[test]
 fn an_answer_without_an_id_must_suit_a_request_of_its_instant_or_one_that_waits() {
     let accepted = |facts: &[Fact<Storing>]| is_accepted(Scope::EveryAnswer, facts);
-    assert!(accepted(&[Asked(Read(0)), Asked(Write(0)), Told(Read(0)), Told(Write(0)), Told(Read(0))]));
-    assert!(!accepted(&[Asked(Read(0)), Told(Read(0)), Told(Write(0))]));
+    assert!(accepted(&[Request(Read(0)), Request(Write(0)), Output(Read(0)), Output(Write(0)), Output(Read(0))]));
+    assert!(!accepted(&[Request(Read(0)), Output(Read(0)), Output(Write(0))]));
 
-    let facts = [Asked(Write(0)), Asked(Read(0)), Told(Write(0)), Told(Write(0))];
+    let facts = [Request(Write(0)), Request(Read(0)), Output(Write(0)), Output(Write(0))];
     let mut later = seen(&facts);
     later[1..].iter_mut().for_each(|observed| observed.at_us = 1_000);
     let kinds = Storing::ANSWER_KINDS.unwrap();
@@ -121,7 +121,7 @@ fn an_answer_without_an_id_must_suit_a_request_of_its_instant_or_one_that_waits(
 
 #[test]
 fn a_search_for_linearizability_tells_of_a_wrong_answer_to_a_repeated_request() {
-    let facts = [Asked(Read(1)), Told(Read(1)), Asked(Read(1)), Told(Write(1))];
+    let facts = [Request(Read(1)), Output(Read(1)), Request(Read(1)), Output(Write(1))];
     let mut monitor = Linearizable::<Storing>::default();
     assert_eq!(facts.iter().position(|fact| monitor.see(n(1), fact).is_err()), Some(3));
     let violation = Linearizable::explain(Violation::default(), &seen(&facts));

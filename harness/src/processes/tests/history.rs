@@ -21,8 +21,8 @@ fn facts(run_requests: Played<History<Adding>>) -> Vec<String> {
     let first = history.facts.iter().filter(|observed| observed.node == n(1));
     let words = first.map(|observed| {
         let fact = match &observed.fact {
-            Fact::Asked(Sum(sum)) => format!("asked {sum}"),
-            Fact::Told(Sum(sum)) => format!("told {sum}"),
+            Fact::Request(Sum(sum)) => format!("asked {sum}"),
+            Fact::Output(Sum(sum)) => format!("told {sum}"),
             Fact::Shows(Sum(sum)) => format!("shows {sum}"),
             Fact::Crashed => "crashed".to_owned(),
             Fact::Interrupted | Fact::Heard { .. } => "?".to_owned(),

@@ -35,7 +35,7 @@ pub(super) fn misbehave(behaviour: Behaviour, input: u8, context: &mut Context<'
 fn result_and_page(behaviour: Behaviour) -> (CheckResult, String) {
     sim::show_memory_of!(TestNode);
     let folder = std::env::temp_dir().join(format!("faultlines-inspected-{}-{behaviour:?}", std::process::id()));
-    let draw = |_: &mut Draw| Plan { setup: (), entries: vec![Asked] };
+    let draw = |_: &mut Draw| Schedule { setup: (), entries: vec![Asked] };
     let judge = |answers: &u32, _: &mut Evidence| {
         if *answers == 0 { Ok(()) } else { Err(explore::Violation::new("an answer", "", "")) }
     };

@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use explore::{Evidence, Options, Plan};
+use explore::{Evidence, Options, Schedule};
 use report::{CheckResult, CheckStatus};
 use serde::{Deserialize, Serialize};
 use sim::host::Host;
@@ -147,18 +147,18 @@ impl Cluster for TestCluster {
     type Protocol = TestProtocol;
     type Setup = ();
     type Entry = Asked;
-    type Seen = u32;
+    type History = u32;
 
-    fn setup(&self, _: &Plan<(), Asked>, seed: Seed) -> sim::Setup {
+    fn setup(&self, _: &Schedule<(), Asked>, seed: Seed) -> sim::Setup {
         sim::Setup::of(seed, 3)
     }
 
-    fn host(&self, _: &Plan<(), Asked>) -> Box<dyn Host<TestProtocol>> {
+    fn host(&self, _: &Schedule<(), Asked>) -> Box<dyn Host<TestProtocol>> {
         Box::new(Local::<TestProtocol, TestNode>::new(vec![self.0; 3], |_| ()))
     }
 
     /// Sends the request 7 to n1, runs for a second, and counts the answers.
-    fn script(&self, plan: &Plan<(), Asked>, world: &mut World<TestProtocol>) -> u32 {
+    fn script(&self, plan: &Schedule<(), Asked>, world: &mut World<TestProtocol>) -> u32 {
         plan.entries.iter().for_each(|_| world.input_at_ms(5, NodeId::new(0), 7, None));
         world.inject(Fault::Lose { from: NodeId::new(0), to: NodeId::new(1), nth: 99 });
         let mut answers = 0;
@@ -171,7 +171,7 @@ impl Cluster for TestCluster {
 
 /// The result of a check of three such nodes. Its rule accepts every run, but a pass needs at least one answer.
 fn verdict(behaviour: Behaviour) -> CheckResult {
-    let draw = |_: &mut Draw| Plan { setup: (), entries: vec![Asked] };
+    let draw = |_: &mut Draw| Schedule { setup: (), entries: vec![Asked] };
     let rule = |answers: &u32, evidence: &mut Evidence| {
         evidence.count_many("it answers", u64::from(*answers));
         Ok(())

@@ -2,8 +2,8 @@
 //! [adders](super::adder), and a request is written as `(number, at_ms)`.
 //!
 //! An adder sums up its requests, and outputs the sum whenever it is odd. A monitor is a state machine that reads one
-//! fact at a time, and is *settled* when it waits for nothing more. In a history, `Fact::Asked` is a request,
-//! `Fact::Told` is an output, and `Fact::Shows` is a view. The `focus` of a violation is the event that shows it, and
+//! fact at a time, and is *settled* when it waits for nothing more. In a history, `Fact::Request` is a request,
+//! `Fact::Output` is an output, and `Fact::Shows` is a view. The `focus` of a violation is the event that shows it, and
 //! `because` lists the earlier events that it contradicts.
 
 use std::collections::BTreeSet;
@@ -94,7 +94,7 @@ struct UniqueOutputs(BTreeSet<u32>);
 
 impl Monitor<Adding> for UniqueOutputs {
     fn see(&mut self, _: NodeId, fact: &Fact<Adding>) -> Verdict {
-        let is_new = if let Fact::Told(Sum(sum)) = fact { self.0.insert(*sum) } else { true };
+        let is_new = if let Fact::Output(Sum(sum)) = fact { self.0.insert(*sum) } else { true };
         if is_new { Ok(()) } else { Err(Violation::new("told twice", "", "")) }
     }
 }
@@ -103,7 +103,7 @@ impl Monitor<Adding> for UniqueOutputs {
 fn a_violation_knows_what_it_contradicts() {
     let because = |sums: &[u32]| {
         let mut history = run_requests(&[], Vec::new()).into_seen().expect("nothing happens");
-        let outputs = (0..).zip(sums).map(|(index, sum)| observed(index, 0, &Fact::Told(Sum(*sum))));
+        let outputs = (0..).zip(sums).map(|(index, sum)| observed(index, 0, &Fact::Output(Sum(*sum))));
         history.facts = outputs.collect();
         history.keeps(UniqueOutputs::default()).map_err(|Violation { focus, because, .. }| (focus, because.to_vec()))
     };
@@ -118,7 +118,7 @@ struct EqualOutputs(Option<u32>);
 
 impl Monitor<Adding> for EqualOutputs {
     fn see(&mut self, _: NodeId, fact: &Fact<Adding>) -> Verdict {
-        let is_same = if let Fact::Told(Sum(sum)) = fact { self.0.get_or_insert(*sum) == sum } else { true };
+        let is_same = if let Fact::Output(Sum(sum)) = fact { self.0.get_or_insert(*sum) == sum } else { true };
         if is_same { Ok(()) } else { Err(Violation::new("another sum", "", "")) }
     }
 }
@@ -126,7 +126,7 @@ impl Monitor<Adding> for EqualOutputs {
 #[test]
 fn a_violation_contradicts_who_said_it_first_and_not_who_repeated_it() {
     let mut history = run_requests(&[], Vec::new()).into_seen().expect("nothing happens");
-    history.facts = (0..).zip([7, 7, 7, 8]).map(|(index, sum)| observed(index, 0, &Fact::Told(Sum(sum)))).collect();
+    history.facts = (0..).zip([7, 7, 7, 8]).map(|(index, sum)| observed(index, 0, &Fact::Output(Sum(sum)))).collect();
     assert_eq!(
         history.keeps(EqualOutputs::default()).map_err(|violation| violation.because.to_vec()),
         Err(vec![EventId(0)])
@@ -211,8 +211,8 @@ fn unexplained(facts: &[(usize, Fact<Adding>)]) -> [Option<(String, Vec<EventId>
 /// A fact of a hand-written history. `index` is both the id of its event and its time in milliseconds.
 fn observed(index: u64, node: usize, fact: &Fact<Adding>) -> TimedFact<Adding> {
     let fact = match fact {
-        Fact::Asked(sum) => Fact::Asked(*sum),
-        Fact::Told(sum) => Fact::Told(*sum),
+        Fact::Request(sum) => Fact::Request(*sum),
+        Fact::Output(sum) => Fact::Output(*sum),
         _ => Fact::Crashed,
     };
     TimedFact {
@@ -227,12 +227,12 @@ fn observed(index: u64, node: usize, fact: &Fact<Adding>) -> TimedFact<Adding> {
 
 #[test]
 fn answers_need_an_order_that_explains_them() {
-    use Fact::{Asked, Crashed, Told};
-    let lost = [(0, Asked(Sum(7))), (0, Crashed), (1, Asked(Sum(0))), (1, Told(Sum(7)))];
+    use Fact::{Crashed, Output, Request};
+    let lost = [(0, Request(Sum(7))), (0, Crashed), (1, Request(Sum(0))), (1, Output(Sum(7)))];
     assert_eq!(unexplained(&lost), [None, None], "who has crashed may have written");
-    let stray = [(0, Asked(Sum(7))), (0, Told(Sum(7))), (0, Told(Sum(7))), (1, Told(Sum(3)))];
+    let stray = [(0, Request(Sum(7))), (0, Output(Sum(7))), (0, Output(Sum(7))), (1, Output(Sum(3)))];
     assert_eq!(unexplained(&stray), [None, None], "nobody waits for the last two");
-    let stale = [(0, Asked(Sum(7))), (0, Told(Sum(7))), (1, Asked(Sum(0))), (1, Told(Sum(3)))];
+    let stale = [(0, Request(Sum(7))), (0, Output(Sum(7))), (1, Request(Sum(0))), (1, Output(Sum(3)))];
     let words = "at 3 ms, n2 responded to c0 with `read → 3`, but no valid order of the operations gives that result";
     let expected = (words.to_owned(), vec![EventId(1)]);
     assert_eq!(

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use explore::Plan;
 use rand::RngExt;
 use sim::{Fault, Pick, Random, When};
 
@@ -27,7 +26,8 @@ pub enum Schedules<X: Workload> {
 }
 
 /// A schedule with triggers.
-pub(super) type TriggeredSchedule<X> = Plan<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;
+pub(super) type TriggeredSchedule<X> =
+    explore::Schedule<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;
 
 pub(crate) type TriggeredScenario<X> =
     Scenario<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;

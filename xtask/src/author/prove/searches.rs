@@ -124,7 +124,7 @@ mod tests {
     }
 
     fn record() -> Record {
-        let searches = [searched("late", &[]), searched("B-crashes", &[Gap::Rounds, Gap::Situations])];
+        let searches = [searched("late", &[]), searched("B-crashes", &[Gap::Rounds, Gap::States])];
         Record::from([("toy".to_owned(), entries(&searches))])
     }
 
@@ -149,7 +149,7 @@ mod tests {
     fn a_search_or_an_exercise_without_a_line_is_no_problem() {
         let searches = [
             searched("late", &[]),
-            searched("B-crashes", &[Gap::Situations, Gap::Rounds]),
+            searched("B-crashes", &[Gap::States, Gap::Rounds]),
             searched("C-own", &[Gap::Rounds]),
         ];
         assert_eq!(differences(&record(), "toy", &searches), [""; 0]);

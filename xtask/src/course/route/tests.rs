@@ -11,7 +11,7 @@ use super::*;
 use crate::Paint;
 use crate::course::progress;
 use crate::course::source::Source;
-use crate::course::syllabus::choice::Choice;
+use crate::course::syllabus::choice::ChosenSyllabus;
 use crate::course::target::{self, Part, Wanted};
 use crate::learner::list;
 use crate::show::{self, bar};
@@ -106,7 +106,7 @@ impl Learner {
 
     fn choose(&mut self, syllabus: Option<&str>) {
         self.steps.push(format!("syllabus {syllabus:?}"));
-        Choice { name: syllabus.map(str::to_owned), week: None }.keep(&self.context.root).unwrap();
+        ChosenSyllabus { name: syllabus.map(str::to_owned), week: None }.keep(&self.context.root).unwrap();
     }
 
     /// Does what `check` does, with made-up verdicts, and returns what it prints.

@@ -21,19 +21,19 @@ pub const PRESET: &str = "harness/syllabus.toml";
 /// The contents of either file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Choice {
+pub struct ChosenSyllabus {
     /// The name of the syllabus; none for the whole course.
     pub name: Option<String>,
     /// The number of the week to begin with.
     pub week: Option<u32>,
 }
 
-impl Choice {
+impl ChosenSyllabus {
     /// Reads [`OWN`] or [`PRESET`]; none if there is no such file.
     ///
     /// # Errors
     /// If the file can't be used.
-    pub fn read(root: &Path, file: &str) -> Result<Option<Choice>, Failure> {
+    pub fn read(root: &Path, file: &str) -> Result<Option<ChosenSyllabus>, Failure> {
         match settings::read(&root.join(file), LIMIT) {
             Ok(read) => Ok(Some(read.value)),
             Err(error) if error.is_missing() => Ok(None),
@@ -57,7 +57,7 @@ impl Choice {
     /// If the file can't be written.
     pub fn keep(&self, root: &Path) -> Result<(), Failure> {
         let path = root.join(OWN);
-        let preset = Choice::read(root, PRESET).map(Option::unwrap_or_default);
+        let preset = ChosenSyllabus::read(root, PRESET).map(Option::unwrap_or_default);
         if self.week.is_some() || !preset.is_ok_and(|preset| preset.name == self.name) {
             return files::write_text(&path, &self.to_text());
         }

@@ -2,7 +2,7 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::choice::{self, Choice};
+use super::choice::{self, ChosenSyllabus};
 use super::{Guide, Syllabus, Task, Week};
 use crate::course::progress::Progress;
 use crate::course::target::{Selection, Wanted};
@@ -34,10 +34,10 @@ impl<'c> Followed<'c> {
     /// # Errors
     /// If the choice or the syllabus can't be used.
     pub fn load(context: &'c Context) -> Result<Option<Followed<'c>>, Failure> {
-        match Choice::read(&context.root, choice::OWN)? {
+        match ChosenSyllabus::read(&context.root, choice::OWN)? {
             Some(own) => Followed::of(context, &own),
             None => {
-                let preset = Choice::read(&context.root, choice::PRESET)?.unwrap_or_default();
+                let preset = ChosenSyllabus::read(&context.root, choice::PRESET)?.unwrap_or_default();
                 Ok(Followed::of(context, &preset)?.map(|followed| Followed { is_preset: true, ..followed }))
             }
         }
@@ -57,7 +57,7 @@ impl<'c> Followed<'c> {
     ///
     /// # Errors
     /// If there is no such syllabus or week, or a file of the syllabus can't be used.
-    pub fn of(context: &'c Context, choice: &Choice) -> Result<Option<Followed<'c>>, Failure> {
+    pub fn of(context: &'c Context, choice: &ChosenSyllabus) -> Result<Option<Followed<'c>>, Failure> {
         let Some(name) = &choice.name else { return Ok(None) };
         let syllabus = Syllabus::load(context, name)?;
         if let Some(number) = choice.week.filter(|number| syllabus.weeks.iter().all(|week| week.number != *number)) {

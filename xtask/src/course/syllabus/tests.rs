@@ -1,7 +1,7 @@
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseStatus, Summary};
 use testkit::Scratch;
 
-use super::choice::{Choice, OWN, PRESET};
+use super::choice::{ChosenSyllabus, OWN, PRESET};
 use super::*;
 use crate::Paint;
 use crate::course::progress::tests::staged_course;
@@ -22,8 +22,8 @@ fn term() -> (Scratch, Context) {
     (scratch, context)
 }
 
-fn choice(name: Option<&str>, week: Option<u32>) -> Choice {
-    Choice { name: name.map(str::to_owned), week }
+fn choice(name: Option<&str>, week: Option<u32>) -> ChosenSyllabus {
+    ChosenSyllabus { name: name.map(str::to_owned), week }
 }
 
 fn follow(context: &Context, week: Option<u32>) -> Followed<'_> {

@@ -59,7 +59,7 @@ fn a_preset_syllabus_is_a_listed_file_of_the_handout_and_must_be_committed() {
     let scratch = small("handout-preset");
     let course = scratch.path("course");
     let copy = scratch.path("copy");
-    let preset = |week| Choice { name: Some("term".to_owned()), week: Some(week) };
+    let preset = |week| ChosenSyllabus { name: Some("term".to_owned()), week: Some(week) };
     scratch.write("course/docs/syllabuses/term/week-03.toml", "exercise = [{ id = 'first' }]");
     let with_preset = |week| Additions { preset: preset(week), ..Additions::default() };
     let refusal = make_with(&course, &copy, &with_preset(3)).unwrap_err().to_string();
@@ -67,7 +67,7 @@ fn a_preset_syllabus_is_a_listed_file_of_the_handout_and_must_be_committed() {
     commit(&course);
     for week in [3, 4] {
         assert!(make_with(&course, &copy, &with_preset(week)).unwrap().contains("follow the syllabus `term`"));
-        assert_eq!(Choice::read(&copy, choice::PRESET).unwrap(), Some(preset(week)));
+        assert_eq!(ChosenSyllabus::read(&copy, choice::PRESET).unwrap(), Some(preset(week)));
     }
     assert!(hand_out(&scratch).unwrap().contains("it follows no syllabus"));
     assert!(!copy.join(choice::PRESET).exists());
@@ -151,7 +151,7 @@ fn the_instructor_is_told_what_would_surprise_the_class() {
     let scratch = small("handout-notes");
     let course = scratch.path("course");
     let address = WebAddress::of("https://example.org/full").unwrap();
-    let preset = Choice { name: Some("term".to_owned()), week: None };
+    let preset = ChosenSyllabus { name: Some("term".to_owned()), week: None };
     let additions = Additions { preset, repository: Some(&address), ..Additions::default() };
     let told = || {
         commit(&course);

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::course::SYLLABUSES;
-use crate::course::syllabus::choice::{self, Choice};
+use crate::course::syllabus::choice::{self, ChosenSyllabus};
 use crate::course::version::Version;
 
 /// The sentences for the learner, if the preset of `new` differs from the one on the `disk`.
@@ -13,9 +13,9 @@ pub(super) fn moved(root: &Path, disk: &Version, new: &Version) -> Option<String
         return None;
     }
     let told = match &after {
-        Choice { name: None, .. } => "Your class follows the whole course, without a syllabus.".to_owned(),
-        Choice { name: Some(name), week: None } => format!("Your class follows the syllabus `{name}`."),
-        Choice { name: Some(name), week: Some(number) } => {
+        ChosenSyllabus { name: None, .. } => "Your class follows the whole course, without a syllabus.".to_owned(),
+        ChosenSyllabus { name: Some(name), week: None } => format!("Your class follows the syllabus `{name}`."),
+        ChosenSyllabus { name: Some(name), week: Some(number) } => {
             let has_steps = new.keys().any(|path| path.starts_with(&format!("{SYLLABUSES}/{name}/step-")));
             format!("Your class is at {} {number} of the syllabus `{name}`.", if has_steps { "step" } else { "week" })
         }
@@ -29,9 +29,9 @@ pub(super) fn moved(root: &Path, disk: &Version, new: &Version) -> Option<String
 }
 
 /// Keys that a later version has added are ignored.
-fn preset(version: &Version) -> Choice {
+fn preset(version: &Version) -> ChosenSyllabus {
     let table = version.get(choice::PRESET).and_then(|file| file.table()).unwrap_or_default();
-    Choice {
+    ChosenSyllabus {
         name: table.get("name").and_then(|name| name.as_str()).map(str::to_owned),
         week: table.get("week").and_then(|week| week.as_integer()?.try_into().ok()),
     }

@@ -169,7 +169,7 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
         mirror(&learner, &checkout.root);
         let mut check = checkout.program(env!("CARGO"), &["xtask", "check", "lamport_clock", "--json"]);
         let summary = Ran::from(check.output().expect("cargo is there")).exits(0).json::<Summary>();
-        assert_eq!(summary.exercises().next().expect("one was asked for").notes, [""; 0], "no kept play is skipped");
+        assert_eq!(summary.exercises().next().expect("one was asked for").notes, [], "no kept play is skipped");
     }
 }
 

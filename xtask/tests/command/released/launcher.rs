@@ -110,6 +110,6 @@ fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_com
         mirror(&learner, &checkout.root);
         let mut check = checkout.program(&released.to_string_lossy(), &["check", "lamport_clock", "--json"]);
         let summary = Ran::from(check.output().expect("the launcher is there")).exits(0).json::<Summary>();
-        assert_eq!(summary.exercises().next().expect("one was asked for").notes, [""; 0], "no kept play is skipped");
+        assert_eq!(summary.exercises().next().expect("one was asked for").notes, [], "no kept play is skipped");
     }
 }

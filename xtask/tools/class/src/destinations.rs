@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use xtask::Failure;
 use xtask::course::checkout;
-use xtask::system::files::{Route, is_standard_output};
+use xtask::system::files::{ResolvedPath, is_standard_output};
 
 use crate::cli::{AutograderArgs, GradeArgs, MergeArgs, Outputs};
 use crate::formats::feedback;
@@ -28,7 +28,7 @@ enum FileId {
 
 impl FileId {
     fn of(path: &Path) -> FileId {
-        let end = Route::of(path).map_or_else(|_| path.to_owned(), |route| route.end);
+        let end = ResolvedPath::of(path).map_or_else(|_| path.to_owned(), |route| route.end);
         #[cfg(unix)]
         if let Ok(there) = end.metadata() {
             use std::os::unix::fs::MetadataExt;
@@ -129,7 +129,8 @@ impl Destination {
         let refused = |why: String| {
             Failure::new(format!("{self} {why}\n\nNothing was written. Give {} another path.", self.option))
         };
-        let route = Route::to_file(&self.path).map_err(|error| refused(format!("can't be written: {error}.")))?;
+        let route =
+            ResolvedPath::to_file(&self.path).map_err(|error| refused(format!("can't be written: {error}.")))?;
         // A student could hand in a link with the name of the report, and so choose which of your files is replaced.
         let is_submitted =
             |link: &&PathBuf| !link.is_dir() && link.parent().is_some_and(|home| inputs.is_among_submissions(home));

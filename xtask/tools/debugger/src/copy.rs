@@ -35,7 +35,7 @@ pub enum Level {
 
 /// A copy of some files.
 #[derive(Debug)]
-pub struct Copy {
+pub struct ProbedCopy {
     /// The folder of the copy.
     pub folder: PathBuf,
     /// The files. The index of one is its number in a [`Map`].
@@ -47,7 +47,7 @@ pub struct Copy {
     without_probes: BTreeSet<(usize, usize)>,
 }
 
-impl Copy {
+impl ProbedCopy {
     /// Reads these files and folders, whose copies will be in `folder`. Names are relative to `root`.
     pub fn of(root: &Path, originals: &[PathBuf], folder: PathBuf) -> Self {
         let mut files = Vec::new();
@@ -55,7 +55,7 @@ impl Copy {
             collect(root, original, &folder.join(original.file_name().unwrap_or_default()), &mut files);
         }
         let (without_values, without_probes) = Default::default();
-        Copy { folder, files, level: Level::Values, without_values, without_probes }
+        ProbedCopy { folder, files, level: Level::Values, without_values, without_probes }
     }
 
     /// Whether rustc has refused some probes, which are left out.

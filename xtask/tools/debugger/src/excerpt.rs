@@ -5,18 +5,23 @@ use std::fmt::Write as _;
 use report::terminal::sanitize;
 use xtask::Paint;
 
-use crate::copy::Copy;
+use crate::copy::ProbedCopy;
 use crate::listing::{Excerpt, Lister, Listing, Note, Row};
 
 /// Notes stand beside their line if both fit in this many columns, and else below it.
 const COLUMNS: usize = 100;
 
 /// The functions of a step, in the style of rustc's messages.
-pub fn text(paint: Paint, copy: &Copy, lister: &Lister<'_>, listing: &Listing) -> String {
+pub fn text(paint: Paint, copy: &ProbedCopy, lister: &Lister<'_>, listing: &Listing) -> String {
     listing.functions.iter().map(|excerpt| function(paint, copy, lister, excerpt)).collect()
 }
 
-fn function(paint: Paint, copy: &Copy, lister: &Lister<'_>, Excerpt { at_ms, file, rows, .. }: &Excerpt) -> String {
+fn function(
+    paint: Paint,
+    copy: &ProbedCopy,
+    lister: &Lister<'_>,
+    Excerpt { at_ms, file, rows, .. }: &Excerpt,
+) -> String {
     let (Row::Ran { line: first, .. } | Row::Skipped { line: first } | Row::Folded { line: first, .. }) = rows[0];
     let indent = lister.line(*file, first).len() - lister.line(*file, first).trim_start().len();
     let code = |line: usize| {

@@ -27,7 +27,7 @@ use xtask::system::meter::Meter;
 use xtask::system::stdout;
 use xtask::{Context, Failure};
 
-use copy::Copy;
+use copy::ProbedCopy;
 use listing::{Lister, Listing};
 use replay::{Probed, Replayed, Replayer};
 use subject::{Code, Subject};
@@ -113,7 +113,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let programs = Programs::new(&context);
     let replayer =
         Replayer { context: &context, subject: &subject, is_whole: args.whole, programs: &programs, meter: &meter };
-    let mut copy = Copy::of(&context.root, &subject.originals(&context), folder.join("copy"));
+    let mut copy = ProbedCopy::of(&context.root, &subject.originals(&context), folder.join("copy"));
     let original = replayer.original(&subject.stories(&context).unwrap_or_else(|| folder.join("pages")))?;
     let probed = replayer.probed(&mut copy, &original, &folder.join("probed"))?;
     meter.clear();
@@ -130,7 +130,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     Ok(())
 }
 
-fn add_code(original: &Replayed, copy: &Copy, probed: &Probed) -> Result<(), Failure> {
+fn add_code(original: &Replayed, copy: &ProbedCopy, probed: &Probed) -> Result<(), Failure> {
     let page = &original.page;
     let (files, calls, steps) = Default::default();
     let mut code = PageCode { note: probed.note, files, panic_line: original.panic_line(copy), calls, steps };
@@ -162,7 +162,7 @@ fn json(value: &impl Serialize) -> String {
 /// All steps with this label.
 fn step_as_text(
     context: &Context,
-    copy: &Copy,
+    copy: &ProbedCopy,
     probed: &Probed,
     plain: &Recording,
     label: u64,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use report::trail::{EffectKind, Hit, RecordedStep, Stretch};
 use serde::Serialize;
 
-use crate::copy::Copy;
+use crate::copy::ProbedCopy;
 use crate::probes::{Map, Probe, ProbeKind};
 
 /// This many lines in a row that did not run are still shown.
@@ -83,7 +83,7 @@ impl Note {
 
 /// Turns recordings into listings.
 pub struct Lister<'a> {
-    copy: &'a Copy,
+    copy: &'a ProbedCopy,
     map: &'a Map,
     /// The lines of each file.
     lines: Vec<Vec<&'a str>>,
@@ -95,7 +95,7 @@ pub struct Lister<'a> {
 
 impl<'a> Lister<'a> {
     /// For the probes of this map.
-    pub fn new(copy: &'a Copy, map: &'a Map) -> Self {
+    pub fn new(copy: &'a ProbedCopy, map: &'a Map) -> Self {
         let lines = Vec::from_iter(copy.files.iter().map(|file| Vec::from_iter(file.text.lines())));
         let owners_of = |(index, function): (usize, &crate::probes::Function)| {
             let probes = Vec::from_iter(map.probes.iter().enumerate().filter(|(_, probe)| probe.function == index));

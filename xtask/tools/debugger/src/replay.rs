@@ -11,7 +11,7 @@ use xtask::supervise::{self, Job};
 use xtask::system::meter::Meter;
 use xtask::{Context, Failure};
 
-use crate::copy::{Copy, Level};
+use crate::copy::{Level, ProbedCopy};
 use crate::probes::Map;
 use crate::subject::Subject;
 
@@ -78,7 +78,7 @@ impl Replayer<'_> {
     ///
     /// # Errors
     /// If the copy can't be written.
-    pub fn probed(&self, copy: &mut Copy, original: &Replayed, stories: &Path) -> Result<Probed, Failure> {
+    pub fn probed(&self, copy: &mut ProbedCopy, original: &Replayed, stories: &Path) -> Result<Probed, Failure> {
         if self.subject.is_isolated(self.context) {
             return Ok(without_code(
                 "Your code is not shown, because its `static` makes it run in processes of its own. Keep the value in a \
@@ -166,7 +166,7 @@ impl Replayer<'_> {
 
 impl Replayed {
     /// The line of the panic, if that is in one of these files.
-    pub fn panic_line(&self, copy: &Copy) -> Option<usize> {
+    pub fn panic_line(&self, copy: &ProbedCopy) -> Option<usize> {
         let report::Place { file, line, .. } = self.result.panic()?.place.as_ref()?;
         let is_own = copy.files.iter().any(|it| Path::new(&it.name).file_name() == Path::new(file).file_name());
         (is_own && self.result.status == CheckStatus::Panicked).then_some(*line)
@@ -185,7 +185,7 @@ fn without_code(why: &'static str) -> Probed {
     Probed { found: None, note: Some(why) }
 }
 
-fn what_is_missing(copy: &Copy, map: &Map) -> Option<&'static str> {
+fn what_is_missing(copy: &ProbedCopy, map: &Map) -> Option<&'static str> {
     match copy.level {
         _ if map.probes.is_empty() => Some("Your code is not shown, because the debugger can't read its syntax."),
         Level::Values if copy.lacks_probes() => {

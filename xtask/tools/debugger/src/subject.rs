@@ -20,7 +20,7 @@ use xtask::supervise::grade::{self, Request};
 use xtask::system::meter::Meter;
 use xtask::{Context, Failure, show};
 
-use crate::copy::Copy;
+use crate::copy::ProbedCopy;
 
 /// While cargo compiles the copy of a project, these name the project's `src`, and the copy of that.
 const ORIGINAL_ENV: &str = "FAULTLINES_DEBUG_ORIGINAL";
@@ -114,7 +114,7 @@ impl Subject {
     pub fn build(
         &self,
         context: &Context,
-        copy: Option<&Copy>,
+        copy: Option<&ProbedCopy>,
         programs: &Programs,
         meter: &Meter,
     ) -> Result<Result<PathBuf, String>, Failure> {
@@ -185,7 +185,7 @@ fn failure_of(context: &Context, name: &str, source: &Source, meter: &Meter) -> 
 fn build_project(
     context: &Context,
     project: &Project,
-    copy: Option<&Copy>,
+    copy: Option<&ProbedCopy>,
     programs: &Programs,
     meter: &Meter,
 ) -> Result<Result<PathBuf, String>, Failure> {

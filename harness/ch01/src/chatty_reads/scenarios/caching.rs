@@ -4,7 +4,6 @@
 //! `Entry::Elsewhere` is a write by another client. `Entry::Damaged` makes the reads of one key fail, and
 //! `Entry::Unsure` makes a write report an error although it is applied.
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::{Pick, Random};
@@ -222,7 +221,7 @@ fn slow_write(draw: &mut Draw, ttl_ms: u64) -> Vec<Entry> {
 /// through the reader, and some stores are down for a while. Finds an answer whose lifetime a read, a write or an error
 /// extends.
 pub fn expiring(draw: &mut Draw) -> Schedule {
-    let Plan { setup, mut entries } = changed_elsewhere(draw);
+    let explore::Schedule { setup, mut entries } = changed_elsewhere(draw);
     let keys = entries.iter().filter_map(|entry| if let Entry::Repeat { key, .. } = entry { Some(*key) } else { None });
     let distinct_values: Vec<Entry> = (1..).zip(keys).map(|(at_ms, key)| Entry::Elsewhere { at_ms, key }).collect();
     entries.extend(distinct_values);
@@ -239,7 +238,7 @@ pub fn expiring(draw: &mut Draw) -> Schedule {
     if entries.iter().any(|entry| matches!(entry, Entry::Write { .. })) {
         entries.extend(slow_write(draw, ttl_ms));
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// Like [`changed_elsewhere`], but some keys do not exist at first. Another key exists and has an empty value, or a
@@ -249,7 +248,7 @@ pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
     const KEY_WITH_EMPTY_VALUE: u32 = 77;
     // The first failing run is reported, so the first few are kept simple. Only replay tokens depend on the five.
     let may_write = draw.index >= 5;
-    let Plan { setup, mut entries } = changed_elsewhere(draw);
+    let explore::Schedule { setup, mut entries } = changed_elsewhere(draw);
     entries.extend([Entry::Missing { key: 1 }, Entry::Missing { key: 2 }]);
     if draw.random.random_bool(0.4) {
         entries.push(Entry::Blank { key: KEY_WITH_EMPTY_VALUE });
@@ -258,18 +257,18 @@ pub fn missing_or_empty(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Write { at_ms: draw.random.random_range(100..=setup.policy.ttl_ms), key: 1 });
         entries.extend(slow_write(draw, setup.policy.ttl_ms));
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// Like [`repeated`], with the largest numbers in the policy. Finds an overflow in the time of expiry.
 pub fn no_limits(draw: &mut Draw) -> Schedule {
-    let Plan { setup, entries } = repeated(draw);
+    let explore::Schedule { setup, entries } = repeated(draw);
     with_policy(Policy { max_batch: usize::MAX, ttl_ms: u64::MAX, capacity: usize::MAX, ..setup.policy }, entries)
 }
 
 /// Like [`repeated`], with numbers in the policy that become 1 in any narrower type. Finds a cast that truncates them.
 pub fn huge_limits(draw: &mut Draw) -> Schedule {
-    let Plan { setup, entries } = repeated(draw);
+    let explore::Schedule { setup, entries } = repeated(draw);
     with_policy(Policy { max_batch: HUGE, ttl_ms: (1 << 63) + 1, capacity: HUGE, ..setup.policy }, entries)
 }
 

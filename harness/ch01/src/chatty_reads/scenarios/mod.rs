@@ -15,7 +15,6 @@ pub mod writing;
 
 use std::ops::RangeBounds;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
@@ -24,7 +23,7 @@ use super::world::ONE_WAY_MS;
 use super::world::schedule::{Entry, Op, Setup};
 
 /// A policy, a workload and faults.
-pub type Schedule = Plan<Setup, Entry>;
+pub type Schedule = explore::Schedule<Setup, Entry>;
 
 /// The usual time from a call to the store until its answer.
 const ROUND_TRIP_MS: u64 = 2 * ONE_WAY_MS;
@@ -36,7 +35,7 @@ const HUGE: usize = usize::MAX / 2 + 2;
 const ROOMY: usize = 64;
 
 fn with_policy(policy: Policy, entries: Vec<Entry>) -> Schedule {
-    Plan { setup: Setup { policy }, entries }
+    explore::Schedule { setup: Setup { policy }, entries }
 }
 
 /// A policy with plenty of capacity and time to live. Every third schedule has batches of one.

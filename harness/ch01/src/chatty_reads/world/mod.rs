@@ -14,7 +14,7 @@ use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use explore::{Lowered, Plan, Quantity, Resolved};
+use explore::{Lowered, Quantity, Resolved, Schedule};
 use harness::async_run::{AsyncRun, Played, after_next, play, sleep, timeout};
 use harness::exercise::World;
 use sim::{Lane, Seed, Tone, Trace};
@@ -37,7 +37,7 @@ pub struct Callers {
 }
 
 /// How long a caller waits for an answer before it counts as never coming. Slow calls and long windows are waited for.
-fn max_wait_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+fn max_wait_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     let delay_ms =
         |entry: &Entry| if let Entry::Slow { there_ms, back_ms, .. } = entry { there_ms + back_ms } else { 0 };
     let Policy { window_ms, max_batch, .. } = schedule.setup.policy;
@@ -54,9 +54,9 @@ const QUIET_END_MS: u64 = 500;
 impl World for Callers {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let last_ms = steps(&schedule.entries).iter().map(|(at_ms, _)| *at_ms).max().unwrap_or(0);
         // A step has up to two operations in a row, such as a write and a read. The last second is an arbitrary margin.
         let limit_ms = last_ms + 2 * max_wait_ms(schedule) + QUIET_END_MS + 1_000;
@@ -65,7 +65,7 @@ impl World for Callers {
     }
 
     /// Shrinks a failing schedule by lowering the number of reads or writes in one entry.
-    fn lowered(&self, schedule: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+    fn lowered(&self, schedule: &Schedule<Setup, Entry>, number: Lowered) -> Option<Schedule<Setup, Entry>> {
         // With a window of weeks or more, fewer reads would leave a batch waiting that is not full.
         if number.what != Quantity::Count || schedule.setup.policy.window_ms > u64::from(u32::MAX) {
             return None;
@@ -140,7 +140,7 @@ fn steps(entries: &[Entry]) -> Vec<(u64, Step)> {
 }
 
 /// Creates the reader, performs each step at its time, and collects the history.
-async fn run_schedule(make: Constructor, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(make: Constructor, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     let policy = schedule.setup.policy;
     let lane = async_run.lane("reader");
     let [max_batch, capacity] = [policy.max_batch, policy.capacity]

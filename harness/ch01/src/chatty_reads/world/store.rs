@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use sim::{Lane, MessageId, Tone};
 use tokio::sync::oneshot;
@@ -55,7 +55,7 @@ pub struct RemoteStore {
     async_run: AsyncRun,
     reader: Lane,
     lane: Lane,
-    schedule: Plan<Setup, Entry>,
+    schedule: Schedule<Setup, Entry>,
     state: Mutex<State>,
 }
 
@@ -71,7 +71,7 @@ type Answer = Result<Answers, StoreError>;
 
 impl RemoteStore {
     /// Creates a store in which every key has the value `v0`, except for keys that the schedule makes missing or empty.
-    pub fn new(async_run: AsyncRun, schedule: Plan<Setup, Entry>) -> Self {
+    pub fn new(async_run: AsyncRun, schedule: Schedule<Setup, Entry>) -> Self {
         let mut versions = StoreVersions::default();
         for entry in &schedule.entries {
             match *entry {

@@ -254,7 +254,6 @@ fn describe_region(history: &History, query: &QueryRecord, region: Region) -> St
 mod tests {
     use std::collections::BTreeMap;
 
-    use report::fine_print::referenced_title;
     use sim::EventId;
 
     use super::super::super::world::table::StoredRow;
@@ -298,7 +297,7 @@ mod tests {
             let violation = no_row_for_a_count(partitions);
             let happened = format!("the table has no {lacking}, and the query for `count` returned a wrong answer");
             assert_eq!(violation.happened, happened);
-            assert_eq!(referenced_title(&violation.expected), Some("Limits of the data"));
+            assert_eq!(violation.fine_print, Some("Limits of the data"));
         }
     }
 
@@ -306,6 +305,6 @@ mod tests {
     fn over_a_table_with_rows_the_filter_is_named_and_no_fine_print() {
         let violation = no_row_for_a_count(vec![vec![StoredRow::default()]]);
         assert_eq!(violation.happened, "the query for `count where items <= 1` returned a wrong answer");
-        assert_eq!(referenced_title(&violation.expected), None);
+        assert_eq!(violation.fine_print, None);
     }
 }

@@ -11,13 +11,12 @@ pub mod general;
 pub mod other_queries;
 mod regions;
 
-use explore::Plan;
 use harness::exercise::Draw;
 
 use super::world::schedule::{Entry, MAX_QUERY_MS, Setup};
 
 /// The input of one run.
-pub type Schedule = Plan<Setup, Entry>;
+pub type Schedule = explore::Schedule<Setup, Entry>;
 
 // The limits that the contract states. Of its 80 queries, one is the query that a schedule is about.
 const MAX_OTHER_QUERIES: u32 = 79;

@@ -8,7 +8,6 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -164,7 +163,7 @@ impl<'a> RegionsBuilder<'a> {
             entries.push(Entry::Earlier { query, times, down, quick: random.random_bool(0.8) });
         }
         entries.push(Entry::Ask { home, query });
-        Plan { setup, entries }
+        explore::Schedule { setup, entries }
     }
 
     /// Asks for rows or for groups, chosen at random.

@@ -20,7 +20,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use explore::{Plan, Resolved};
+use explore::{Resolved, Schedule};
 use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use sim::{EventId, Lane, Seed, Tone, Trace};
@@ -48,9 +48,9 @@ const MAX_QUIET_PERIOD_MS: u64 = 60_001;
 impl World for Cloud {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let schedule = schedule.clone();
         let regions = Region::ALL.iter().map(ToString::to_string);
         let trace = Trace::new(std::iter::once("planner".to_owned()).chain(regions));
@@ -81,7 +81,7 @@ impl World for Cloud {
 }
 
 /// Creates the planner, runs the earlier queries, then the main query and those beside it, and collects the history.
-async fn run_schedule(make: Constructor, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(make: Constructor, seed: Seed, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     let (catalog, table) = catalog_and_table(&schedule);
     let uneven = schedule.entries.contains(&Entry::Uneven);
     let machines = Arc::new(Machines::new(async_run.clone(), seed, uneven, catalog.clone(), table.clone()));
@@ -183,7 +183,7 @@ fn earlier_histories(history: &History, machines: &Machines, spans: &[Range<usiz
 }
 
 /// The catalog and the rows of a schedule.
-fn catalog_and_table(schedule: &Plan<Setup, Entry>) -> (Catalog, BTreeMap<PartitionId, Vec<StoredRow>>) {
+fn catalog_and_table(schedule: &Schedule<Setup, Entry>) -> (Catalog, BTreeMap<PartitionId, Vec<StoredRow>>) {
     let mut replicas = BTreeMap::new();
     let mut table = BTreeMap::new();
     for entry in &schedule.entries {

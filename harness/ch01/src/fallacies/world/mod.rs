@@ -99,7 +99,7 @@ pub struct Mail {
 impl World for Internet {
     type Setup = Zone;
     type Entry = Step;
-    type Seen = History;
+    type History = History;
 
     fn play(&self, seed: Seed, schedule: &Schedule) -> Played<History> {
         let steps = schedule.entries.clone();

@@ -2,13 +2,12 @@
 
 use std::fmt;
 
-use explore::Plan;
 use render::explain::{list_in_words, plural};
 
 use super::super::contract::{FAR_MS, NARROW_BYTES_PER_MS};
 
 /// The set-up of a run is the zone of the program.
-pub type Schedule = Plan<Zone, Step>;
+pub type Schedule = explore::Schedule<Zone, Step>;
 
 /// A data centre.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -24,7 +24,7 @@ pub fn many_calls(draw: &mut Draw) -> Schedule {
 pub fn many_clients(draw: &mut Draw) -> Schedule {
     let setup = Setup { policy: GENEROUS_POLICY, clients: MAX_CLIENTS };
     let every_ms = pace_ms(draw);
-    Plan {
+    explore::Schedule {
         setup,
         entries: (1..=MAX_CLIENTS).map(|client| equal_calls(Calls { client, every_ms, ..ONE_CALL })).collect(),
     }
@@ -42,7 +42,7 @@ fn of_two_clients(draw: &mut Draw) -> Vec<Entry> {
 /// Two clients make the same calls, and nothing goes wrong. Finds keys that are made only of the charge, the time or a
 /// counter.
 pub fn twins(draw: &mut Draw) -> Schedule {
-    Plan { setup: Setup { policy: GENEROUS_POLICY, clients: 2 }, entries: of_two_clients(draw) }
+    explore::Schedule { setup: Setup { policy: GENEROUS_POLICY, clients: 2 }, entries: of_two_clients(draw) }
 }
 
 /// Two clients make the same calls, and some replies are lost. Finds keys that are shared between calls when attempts
@@ -53,7 +53,7 @@ pub fn lost_replies(draw: &mut Draw) -> Schedule {
         (1..=3).filter(|_| draw.random.random_bool(0.5)).map(|attempt| fault_on_attempt(attempt, Fate::ReplyLost)),
     );
     entries.extend(separate_processes(draw));
-    Plan { setup: Setup { policy: random_patient_policy(draw), clients: 2 }, entries }
+    explore::Schedule { setup: Setup { policy: random_patient_policy(draw), clients: 2 }, entries }
 }
 
 /// Calls for the same amount, after calls that succeeded, failed or were dropped. The bank refuses no charge, because a

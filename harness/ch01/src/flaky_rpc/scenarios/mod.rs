@@ -12,7 +12,6 @@ pub mod mixed;
 pub mod outages;
 pub mod waits;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -22,7 +21,7 @@ use super::world::MAX_ROUND_TRIP_MS;
 use super::world::schedule::{Entry, Fate, Setup};
 
 /// A schedule of this exercise.
-pub type Schedule = Plan<Setup, Entry>;
+pub type Schedule = explore::Schedule<Setup, Entry>;
 
 /// How long the contract lets a client be used, in milliseconds.
 const LIFETIME_MS: u64 = LIFE_MINUTES * 60_000;
@@ -39,7 +38,7 @@ const GENEROUS_POLICY: Policy = Policy {
 
 /// A schedule for a single client.
 fn one_client(policy: Policy, entries: Vec<Entry>) -> Schedule {
-    Plan { setup: Setup { policy, clients: 1 }, entries }
+    explore::Schedule { setup: Setup { policy, clients: 1 }, entries }
 }
 
 /// A series of calls. Each charges one cent more than the one before, so that the rules can tell them apart.

@@ -126,7 +126,7 @@ fn herd(draw: &mut Draw, faults: impl FnOnce(&mut Draw) -> Vec<Entry>) -> Schedu
     let mut entries: Vec<Entry> = (1..=HERD_SIZE).map(|client| Calls { client, ..ONE_CALL }.awaited()).collect();
     entries.extend(faults(draw));
     entries.extend(separate_processes(draw));
-    Plan { setup: Setup { policy, clients: HERD_SIZE }, entries }
+    explore::Schedule { setup: Setup { policy, clients: HERD_SIZE }, entries }
 }
 
 /// Many clients meet the same short outage. Finds a thundering herd: jitter that is missing, or equal in all clients.

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use rand::RngExt;
 use sim::{EventId, Lane, MessageId, Seed, Tone};
@@ -29,7 +29,7 @@ pub const MAX_ROUND_TRIP_MS: u64 = 2 * *LATENCY_MS.end();
 pub struct Server {
     async_run: AsyncRun,
     lane: Lane,
-    schedule: Plan<Setup, Entry>,
+    schedule: Schedule<Setup, Entry>,
     seed: Seed,
     state: Mutex<State>,
 }
@@ -61,7 +61,7 @@ struct Response {
 
 impl Server {
     /// A bank without any charges.
-    pub fn new(async_run: AsyncRun, schedule: Plan<Setup, Entry>, seed: Seed) -> Self {
+    pub fn new(async_run: AsyncRun, schedule: Schedule<Setup, Entry>, seed: Seed) -> Self {
         let lane = async_run.lane("bank");
         Server { async_run, lane, schedule, seed, state: Mutex::default() }
     }

@@ -15,7 +15,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use explore::{Lowered, Plan, Quantity, Resolved, Violation};
+use explore::{Lowered, Quantity, Resolved, Schedule, Violation};
 use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use harness::remote_runtime::next_process;
@@ -46,9 +46,9 @@ const QUIET_END_MS: u64 = 5_000;
 impl World for Bank {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let schedule = schedule.clone();
         let clients = (1..=schedule.setup.clients).map(|client| client_name(client, schedule.setup.clients));
         let trace = Trace::new(clients.chain(["bank".to_owned()]));
@@ -61,7 +61,7 @@ impl World for Bank {
     }
 
     /// Shrinks a failing schedule by lowering the number of calls in one entry.
-    fn lowered(&self, schedule: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+    fn lowered(&self, schedule: &Schedule<Setup, Entry>, number: Lowered) -> Option<Schedule<Setup, Entry>> {
         let mut schedule = schedule.clone();
         match schedule.entries.get_mut(number.place).filter(|_| number.what == Quantity::Count)? {
             Entry::Calls { count, .. } | Entry::Dropped { count, .. } => number.set(count, 1)?,
@@ -105,7 +105,7 @@ fn client_name(client: u32, clients: u32) -> String {
 
 /// The virtual time by which the run must be over: the longest wait for the last call, the quiet time after it, and an
 /// arbitrary margin.
-fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+fn limit_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     let last = schedule.entries.iter().map(|entry| match entry {
         Entry::Calls { from_ms, count, every_ms, .. } => from_ms + u64::from(*count) * every_ms,
         Entry::Dropped { from_ms, count, every_ms, after_ms, .. } => from_ms + u64::from(*count) * every_ms + after_ms,
@@ -115,7 +115,7 @@ fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
 }
 
 /// Creates the clients, makes each call at its time, and collects the history.
-async fn run_schedule(make: Constructor, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(make: Constructor, seed: Seed, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     let bank = Arc::new(Server::new(async_run.clone(), schedule.clone(), seed));
     let workload = workload(&schedule);
     let has_separate_processes = schedule.entries.contains(&Entry::Apart);
@@ -177,7 +177,7 @@ struct ScheduledCall {
 }
 
 /// Expands the entries of a schedule into single calls.
-fn workload(schedule: &Plan<Setup, Entry>) -> Vec<ScheduledCall> {
+fn workload(schedule: &Schedule<Setup, Entry>) -> Vec<ScheduledCall> {
     let mut calls = Vec::new();
     for entry in &schedule.entries {
         match *entry {

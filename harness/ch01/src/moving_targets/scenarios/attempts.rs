@@ -8,7 +8,7 @@ const NEVER_EJECT: u32 = 10;
 
 /// One instance, and a call that begins while another is in flight. Finds a balancer that handles one call at a time.
 pub fn two_calls(draw: &mut Draw) -> Schedule {
-    Plan {
+    explore::Schedule {
         setup: Setup { answers_after_ms: 50, ..setup_with_instances(draw, 1) },
         entries: vec![calls(2).every_ms(20).starting_at_ms(START_MS)],
     }
@@ -34,7 +34,7 @@ fn crowd(draw: &mut Draw, instances: u32, together: u64) -> Schedule {
     let instance = random_instance(draw, instances);
     let answers_after_ms = draw.random.random_range(100..SEND_TIMEOUT_MS);
     entries.push(Entry::Slow { instance, from_ms: 0, to_ms: FOR_EVER_MS, answers_after_ms });
-    Plan { setup: setup_with_instances(draw, instances), entries }
+    explore::Schedule { setup: setup_with_instances(draw, instances), entries }
 }
 
 /// Some attempts fail, but never two in a row at one instance. Some runs have only one instance. Finds a balancer that
@@ -54,7 +54,7 @@ pub fn single_failures(draw: &mut Draw) -> Schedule {
     }
     let mut setup = setup_with_instances(draw, instances);
     setup.policy.eject_after = NEVER_EJECT;
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One of two instances hangs, and the other answers at the last moment. Finds a deadline for the whole call that cuts
@@ -63,7 +63,7 @@ pub fn late_second_answer(draw: &mut Draw) -> Schedule {
     let mut setup = Setup { answers_after_ms: SEND_TIMEOUT_MS - 10, ..setup_with_instances(draw, 2) };
     setup.policy.eject_after = NEVER_EJECT;
     let instance = random_instance(draw, setup.instances);
-    Plan {
+    explore::Schedule {
         setup,
         entries: vec![calls(8).every_ms(2 * SEND_TIMEOUT_MS).starting_at_ms(START_MS), hangs(instance, ALWAYS)],
     }
@@ -78,7 +78,7 @@ pub fn two_kinds_of_failure(draw: &mut Draw) -> Schedule {
         refuses(InstanceId(1), ALWAYS),
         hangs(InstanceId(2), ALWAYS),
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// All instances fail permanently, each only after the previous ones are ejected. Finds a retry that goes to an ejected
@@ -94,7 +94,7 @@ pub fn ejected_one_by_one(draw: &mut Draw) -> Schedule {
         let from_ms = START_MS + u64::from(nth) * 300;
         entries.push(refuses(InstanceId(nth + 1), from_ms..FOR_EVER_MS));
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// All instances are ejected one by one. Later calls find that each is due for a probe. Finds a balancer that does not

@@ -1,7 +1,5 @@
 //! The schedules of the lesson's examples: `lessons/plays/moving_targets.toml`.
 
-use explore::Plan;
-
 use super::super::contract::{InstanceId, NetworkError, Policy, Status};
 use super::super::world::schedule::{Entry, FOR_EVER_MS, Setup};
 use super::{Schedule, announce, calls};
@@ -34,13 +32,13 @@ fn a_release() -> Schedule {
         announce(I1, Status::Departed).version(3).at_ms(70),
         calls(1).starting_at_ms(100),
     ];
-    Plan { setup: Setup { instances: 1, answers_after_ms: 45, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { instances: 1, answers_after_ms: 45, ..SETUP }, entries }
 }
 
 /// One of two instances takes ten times as long as the other.
 fn a_slow_instance() -> Schedule {
     let slow = Entry::Slow { instance: I1, from_ms: 0, to_ms: FOR_EVER_MS, answers_after_ms: 100 };
-    Plan { setup: SETUP, entries: vec![slow, calls(5).every_ms(20).starting_at_ms(20)] }
+    explore::Schedule { setup: SETUP, entries: vec![slow, calls(5).every_ms(20).starting_at_ms(20)] }
 }
 
 /// An instance refuses calls until it is ejected, and has recovered when it is probed.
@@ -52,5 +50,5 @@ fn an_ejection() -> Schedule {
         calls(4).every_ms(35).starting_at_ms(335),
         calls(1).starting_at_ms(545),
     ];
-    Plan { setup: Setup { answers_after_ms: 120, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { answers_after_ms: 120, ..SETUP }, entries }
 }

@@ -22,7 +22,7 @@ pub fn most_failures(draw: &mut Draw) -> Schedule {
         hangs(instance, 3_000..3_200),
         refuses(instance, ALWAYS),
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One of two instances always fails, and is ejected nearly as often as the contract allows. Finds a balancer that
@@ -35,7 +35,7 @@ pub fn most_ejections(draw: &mut Draw) -> Schedule {
     // more. Those are a few more than the 2 * `PATIENCE_CALLS` within which a probe must come.
     let early = calls(u64::from(MAX_EJECTIONS) - 1).every_ms(310).starting_at_ms(START_MS);
     let late = calls(45).every_ms(3).starting_at_ms(40_000);
-    Plan { setup, entries: vec![early, late, refuses(instance, ALWAYS)] }
+    explore::Schedule { setup, entries: vec![early, late, refuses(instance, ALWAYS)] }
 }
 
 /// The largest crowd of calls times out at every instance, under the highest `eject_after`. Then a new instance joins.
@@ -49,7 +49,7 @@ pub fn failing_crowd(draw: &mut Draw, instances: u32) -> Schedule {
         vec![calls(MAX_CALLS_TOGETHER).starting_at_ms(START_MS), calls(20).every_ms(2).starting_at_ms(900)];
     entries.push(announce(InstanceId(instances + 1), Status::Up).version(1).at_ms(joins_ms));
     entries.extend((1..=instances).map(|nth| hangs(InstanceId(nth), 0..joins_ms)));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The way in which the balancer loses the last instance that may get calls.
@@ -98,7 +98,7 @@ pub fn last_one(draw: &mut Draw, loss: Loss) -> Schedule {
             calls(calls_until_due(setup.instances) + 1).every_ms(10).starting_at_ms(2_100),
         ],
     });
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// All instances are ejected, and one call finds them so. Then a new instance joins, and finally all instances depart.
@@ -116,7 +116,7 @@ pub fn nobody_left(draw: &mut Draw) -> Schedule {
     entries.extend((1..=instances).map(|nth| refuses(InstanceId(nth), 0..300)));
     entries.push(announce(InstanceId(0), Status::Up).version(1).at_ms(300));
     entries.extend((0..=instances).map(|nth| announce(InstanceId(nth), Status::Departed).version(2).at_ms(500)));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// How the attempt ends that was in flight during the first failures.
@@ -167,7 +167,7 @@ fn interrupted_until_ms(draw: &mut Draw, older: OlderAttempt, until_ms: u64) -> 
     entries.extend(
         visit.map(|(version, status)| announce(InstanceId(3), status).version(version).at_ms(600 + 50 * version)),
     );
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The behaviour of the first of two instances during the waves of [`restless`].
@@ -224,7 +224,7 @@ pub fn restless(draw: &mut Draw, first: FirstInstance) -> Schedule {
     };
     // These calls come after the last ejection is over, and one at a time, because an answer takes 100 ms.
     entries.push(calls(final_calls).every_ms(125).starting_at_ms(waves_end_ms + 2_000));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// Something that happens in [`failing`] besides the failure of one instance.
@@ -282,7 +282,7 @@ pub fn failing(draw: &mut Draw) -> Schedule {
             entries.push(announce(instance, Status::Up).version(3).at_ms(back_ms));
         }
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The spacing of several series of failures, each of which is too short to eject the instance.
@@ -332,7 +332,7 @@ fn short_series(draw: &mut Draw, series: Series) -> Schedule {
         let successes = if series == Series::OneAnswerApart { 1 } else { draw.random.random_range(6..=8) };
         first += in_a_row + successes;
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// All instances fail, and later all answer again. Calls keep coming. Finds a balancer that has no last resort.
@@ -344,12 +344,12 @@ pub fn everybody_fails(draw: &mut Draw) -> Schedule {
 /// All instances fail, and later all answer again. Then no calls come until all ejections are over, and then more calls
 /// come at once than there can be probes. Finds a last resort that does not hold while all instances are being probed.
 pub fn everybody_is_probed(draw: &mut Draw) -> Schedule {
-    let (Plan { setup, mut entries }, to_ms) = total_outage(draw);
+    let (explore::Schedule { setup, mut entries }, to_ms) = total_outage(draw);
     entries[0] = calls((to_ms - START_MS) / 20).every_ms(20).starting_at_ms(START_MS);
     // A call that began just before `to_ms` takes at most two timeouts, and may then eject an instance.
     let over_ms = to_ms + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms;
     entries.push(calls(2 * u64::from(setup.instances)).every_ms(1).starting_at_ms(over_ms));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// A schedule in which all instances fail, and the time at which they answer again. Its first entry has the calls.
@@ -367,7 +367,7 @@ fn total_outage(draw: &mut Draw) -> (Schedule, u64) {
         entries.push(announce(InstanceId(1), Status::Departed).version(2).at_ms(START_MS - 20));
     }
     entries.extend((1 + u32::from(gone)..=instances).map(fails));
-    (Plan { setup, entries }, to_ms)
+    (explore::Schedule { setup, entries }, to_ms)
 }
 
 /// The only instance lets one attempt time out and refuses the others, until it is ejected. Then a second instance
@@ -385,5 +385,5 @@ pub fn timeout_and_refusals(draw: &mut Draw) -> Schedule {
         announce(InstanceId(2), Status::Up).version(1).at_ms(1_000),
         calls(30).every_ms(10).starting_at_ms(1_020),
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }

@@ -20,7 +20,7 @@ pub fn in_turn(draw: &mut Draw, status: Status) -> Schedule {
     };
     entries.extend((0..instances).map(leaves));
     entries.push(announce(InstanceId(instances + 1), Status::Up).version(1).at_ms(at_ms(instances)));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One of three instances gets this status while first attempts hang at the other two. Nobody is ejected. Finds a retry
@@ -35,7 +35,7 @@ pub fn between_attempts(draw: &mut Draw, status: Status) -> Schedule {
         announce(leaving, status).version(2).at_ms(START_MS + 200),
     ];
     entries.extend(all_except(leaving, setup.instances).map(|other| hangs(other, ALWAYS)));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// A burst of calls times out at one of two instances, which ejects it. Later the other instance gets this status.
@@ -51,7 +51,7 @@ pub fn during_an_ejection(draw: &mut Draw, status: Status) -> Schedule {
         // `PATIENCE_CALLS` attempts which prove it, and some calls are still to come.
         announce(InstanceId(2), status).version(2).at_ms(805),
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The behaviour of the instances that stay, once the rest have left.
@@ -119,7 +119,7 @@ pub fn departures(draw: &mut Draw, departure: Departure) -> Schedule {
         attempt += draw.random.random_range(2..=5);
         entries.push(refuses_attempt(STAYING, attempt));
     }
-    Plan { setup: setup_with_instances(draw, instances), entries }
+    explore::Schedule { setup: setup_with_instances(draw, instances), entries }
 }
 
 /// The instances with these ids refuse every attempt from `from_ms` on.
@@ -149,7 +149,7 @@ pub fn drains(draw: &mut Draw, others: Others) -> Schedule {
             );
         }
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One of two instances begins to drain while first attempts hang there. Finds a balancer that makes no second attempt
@@ -164,5 +164,5 @@ pub fn during_a_first_attempt(draw: &mut Draw) -> Schedule {
         calls(10).every_ms(4).starting_at_ms(START_MS),
         announce(leaving, Status::Draining).version(2).at_ms(START_MS + 100),
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }

@@ -39,7 +39,7 @@ pub fn shares(draw: &mut Draw) -> Schedule {
 /// After a mixed schedule, two to five instances are up and under heavy load. Then one of them becomes slow. Finds
 /// statistics of load that the earlier faults have corrupted.
 pub fn slow_later(draw: &mut Draw) -> Schedule {
-    let Plan { setup, mut entries } = mixed(&mut draw.random, Aim::Shares);
+    let explore::Schedule { setup, mut entries } = mixed(&mut draw.random, Aim::Shares);
     let Some(Entry::Calls { from_ms, count, .. }) = entries.pop() else { unreachable!("calls come last") };
     // The highest version makes these two instances up, whatever the mixed schedule has announced.
     entries.extend([1, 2].map(|nth| announce(setup.instance(nth), Status::Up).version(u64::MAX).at_ms(from_ms - 20)));
@@ -50,7 +50,7 @@ pub fn slow_later(draw: &mut Draw) -> Schedule {
     let slow_from_ms = from_ms + warm_up_calls * every_ms;
     entries.push(Entry::Slow { instance, from_ms: slow_from_ms, to_ms: FOR_EVER_MS, answers_after_ms });
     entries.push(calls(warm_up_calls + count + 1).every_ms(every_ms).starting_at_ms(from_ms));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// How many instances may join during a run: those with the ids 0 and `u32::MAX`.
@@ -110,7 +110,7 @@ fn mixed(random: &mut Random, aim: Aim) -> Schedule {
         ]
     };
     let visits = (FIRST_VISITOR..FIRST_VISITOR + visitors).flat_map(visit);
-    Plan { setup, entries: visits.chain(builder.entries).collect() }
+    explore::Schedule { setup, entries: visits.chain(builder.entries).collect() }
 }
 
 /// A mixed schedule in the making.

@@ -15,7 +15,6 @@ pub mod shares;
 #[cfg(test)]
 mod tests;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
@@ -23,7 +22,7 @@ use self::entries::{ALWAYS, announce, calls, hangs, refuses, refuses_attempt};
 use super::contract::*;
 use super::world::schedule::{Entry, FOR_EVER_MS, Setup};
 
-type Schedule = Plan<Setup, Entry>;
+type Schedule = explore::Schedule<Setup, Entry>;
 
 /// When calls begin: the balancer has read the first announcements by then.
 const START_MS: u64 = 100;

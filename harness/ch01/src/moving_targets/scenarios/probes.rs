@@ -22,7 +22,7 @@ pub fn probed_together(draw: &mut Draw) -> Schedule {
     let mut entries =
         vec![calls(100).every_ms(2).starting_at_ms(START_MS), calls(250).every_ms(2).starting_at_ms(probed_ms)];
     entries.extend(all_except(healthy, instances).map(|instance| hangs(instance, ALWAYS)));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One instance fails, and answers slowly when it is probed. Some attempts fail elsewhere. Finds a first attempt or a
@@ -46,7 +46,7 @@ pub fn mending(draw: &mut Draw) -> Schedule {
     entries.push(Entry::Fails { instance, from_ms: START_MS, to_ms: fails_to_ms, how });
     let answers_after_ms = draw.random.random_range(100..=250);
     entries.push(Entry::Slow { instance, from_ms: fails_to_ms, to_ms: FOR_EVER_MS, answers_after_ms });
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The load in [`recovering`].
@@ -90,7 +90,7 @@ pub fn recovering(draw: &mut Draw) -> Schedule {
     if missed_calls > 0 {
         entries.push(calls(missed_calls).every_ms(every_ms).starting_at_ms(ejected_by_ms));
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// An instance fails and the registry is down. These faults, an ejection and a wait for the registry have any lengths.

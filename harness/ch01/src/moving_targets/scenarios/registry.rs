@@ -17,7 +17,7 @@ pub fn overtaken(draw: &mut Draw) -> Schedule {
         announce(instance, Status::Departed).version(3).at_ms(START_MS - 50),
         announce(instance, Status::Up).version(2).at_ms(START_MS + 5),
     ];
-    Plan { setup: setup_with_instances(draw, instances), entries }
+    explore::Schedule { setup: setup_with_instances(draw, instances), entries }
 }
 
 /// A version with room for many earlier ones. It may be a timestamp, as in some registries, and need all its bits.
@@ -75,7 +75,7 @@ pub fn old_departures(draw: &mut Draw, old_news: OldNews) -> Schedule {
         let at_ms = departed_ms + delay_ms + draw.random.random_range(50..=150);
         entries.push(announce(instance, Status::Up).version(draw.random.random_range(0..version)).at_ms(at_ms));
     }
-    Plan { setup: setup_with_instances(draw, instances), entries }
+    explore::Schedule { setup: setup_with_instances(draw, instances), entries }
 }
 
 /// The end of the attempts that are in flight when their instance leaves.
@@ -114,7 +114,7 @@ pub fn busy_departures(draw: &mut Draw) -> Schedule {
             entries.push(hangs(instance, from_ms..from_ms + 30));
         }
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// An update about a return, and afterwards the older update that the instance had left. Finds a balancer that removes
@@ -133,14 +133,14 @@ pub fn old_returns(draw: &mut Draw) -> Schedule {
         let status = if draw.random.random_bool(0.5) { Status::Departed } else { Status::Draining };
         entries.push(announce(instance, status).version(draw.random.random_range(2..version)).at_ms(at_ms));
     }
-    Plan { setup: setup_with_instances(draw, instances), entries }
+    explore::Schedule { setup: setup_with_instances(draw, instances), entries }
 }
 
 /// Ends a scenario with a whole sample of calls, one at a time. Only that many show that an instance is no longer used,
 /// because a balancer may stay with one instance for a while.
 pub fn then_a_sample(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
-        let Plan { setup, mut entries } = scenario(draw);
+        let explore::Schedule { setup, mut entries } = scenario(draw);
         let ends_ms = entries.iter().map(|entry| match *entry {
             Entry::Calls { from_ms, count, every_ms, .. } => from_ms + count * every_ms,
             _ => 0,
@@ -148,7 +148,7 @@ pub fn then_a_sample(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) 
         let every_ms = setup.answers_after_ms + AT_ONCE_MS;
         let from_ms = ends_ms.max().unwrap_or(0) + every_ms;
         entries.push(calls(sample_calls(setup.instances)).every_ms(every_ms).starting_at_ms(from_ms));
-        Plan { setup, entries }
+        explore::Schedule { setup, entries }
     }
 }
 
@@ -184,5 +184,5 @@ fn outage(draw: &mut Draw, time_scale: u64) -> Schedule {
     // outage, so 50 ms more are enough for both updates to take effect.
     let caught_up_ms = to_ms + setup.policy.registry_retry_ms + 50;
     entries.push(calls(calls_until_due(instances + 1) + 10).every_ms(3).starting_at_ms(caught_up_ms));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }

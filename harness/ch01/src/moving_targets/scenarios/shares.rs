@@ -10,7 +10,7 @@ pub fn joins_under_load(draw: &mut Draw) -> Schedule {
     let before = draw.random.random_range(220..=260);
     let every_ms = 2;
     let joins = announce(InstanceId(3), Status::Up).version(0).at_ms(START_MS + before * every_ms);
-    Plan {
+    explore::Schedule {
         setup: setup_with_instances(draw, 2),
         entries: vec![calls(before + 310).every_ms(every_ms).starting_at_ms(START_MS), joins],
     }
@@ -87,7 +87,7 @@ pub fn arrival(draw: &mut Draw, kind: Arrival) -> Schedule {
             entries.push(announce(instance, Status::Up).version(3).at_ms(joined_ms));
         }
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The kinds of schedule in which no instance is slow or fails.
@@ -148,7 +148,7 @@ fn only_calls(draw: &mut Draw, kind: Even) -> Schedule {
         }
     }
     entries.push(calls(count).every_ms(every_ms).starting_at_ms(START_MS));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// A slow instance takes this many times as long as the others.
@@ -185,7 +185,7 @@ fn with_slow_instance(setup: Setup, instance: InstanceId) -> Schedule {
         calls(WARM_UP_MS + sample_calls(setup.instances) + 1).every_ms(1).starting_at_ms(START_MS),
         Entry::Slow { instance, from_ms: START_MS + WARM_UP_MS, to_ms: FOR_EVER_MS, answers_after_ms },
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The attempts that are in flight when callers give up, by dropping the future of their call.
@@ -208,7 +208,7 @@ pub fn given_up_at_once(draw: &mut Draw) -> Schedule {
     const EVERY_MS: u64 = 20;
     let dropped = Entry::Calls { from_ms: START_MS, count: 1, every_ms: 0, give_up_after_ms: Some(0) };
     let sample = calls(sample_calls(INSTANCES) + 1).every_ms(EVERY_MS).starting_at_ms(START_MS + 1_000);
-    Plan { setup: setup_with_instances(draw, INSTANCES), entries: vec![dropped, sample] }
+    explore::Schedule { setup: setup_with_instances(draw, INSTANCES), entries: vec![dropped, sample] }
 }
 
 /// Callers give up on a slow instance, or on the probes of an instance that does not answer. Then the faults end. Finds
@@ -262,5 +262,5 @@ pub fn given_up(draw: &mut Draw, kind: GivenUp) -> Schedule {
     let sample_from_ms = stable_from_ms + calls_until_due(instances) * every_ms + 1_000;
     entries.push(calls(calls_until_due(instances)).every_ms(every_ms).starting_at_ms(stable_from_ms));
     entries.push(calls(sample_calls(instances) + 1).every_ms(every_ms).starting_at_ms(sample_from_ms));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }

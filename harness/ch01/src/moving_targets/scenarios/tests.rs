@@ -16,7 +16,7 @@ fn drawn(options: Options) -> Vec<(&'static str, Schedule)> {
 }
 
 /// All updates in the order of time, including the first announcement of each instance.
-fn all_updates(Plan { setup, entries }: &Schedule) -> Vec<(u64, Event)> {
+fn all_updates(explore::Schedule { setup, entries }: &Schedule) -> Vec<(u64, Event)> {
     let first = |number| (0, Event { instance: setup.instance(number), version: 1, status: Status::Up });
     let later = entries.iter().filter_map(|entry| match *entry {
         Entry::News { at_ms, event } => Some((at_ms, event)),

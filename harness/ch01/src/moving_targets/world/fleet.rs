@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use sim::{EventId, Lane, Tone};
 
@@ -50,7 +50,7 @@ struct State {
 
 impl Environment {
     /// The registry and the instances of a schedule.
-    pub fn new(async_run: AsyncRun, schedule: &Plan<Setup, Entry>) -> Self {
+    pub fn new(async_run: AsyncRun, schedule: &Schedule<Setup, Entry>) -> Self {
         let instance = |number| schedule.setup.instance(number);
         let first = |number| (0, Event { instance: instance(number), version: 1, status: Status::Up });
         let mut updates: Vec<(u64, Event)> = (1..=schedule.setup.instances).map(first).collect();

@@ -14,7 +14,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
-use explore::{Lowered, Plan, Quantity, Resolved};
+use explore::{Lowered, Quantity, Resolved, Schedule};
 use harness::async_run::{AsyncRun, Played, play, poll_once, timeout};
 use harness::exercise::World;
 use sim::{Kind, Random, Seed, Tone, Trace};
@@ -41,9 +41,9 @@ const CALL_TIMEOUT_MS: u64 = 3_000;
 impl World for Fleet {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let schedule = schedule.clone();
         let instances = (1..=schedule.setup.instances).map(|number| schedule.setup.instance(number).to_string());
         let trace = Trace::new(["registry".to_owned(), "balancer".to_owned()].into_iter().chain(instances));
@@ -51,7 +51,7 @@ impl World for Fleet {
     }
 
     /// A step of shrinking: the schedule with fewer calls in one entry, if that is a fair test.
-    fn lowered(&self, schedule: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+    fn lowered(&self, schedule: &Schedule<Setup, Entry>, number: Lowered) -> Option<Schedule<Setup, Entry>> {
         let start_ms = self.start_ms(schedule.entries.get(number.place).filter(|_| number.what == Quantity::Count)?)?;
         // Load is judged by the next calls. If these became fewer, later calls would be judged in their place.
         let is_later = |(index, entry): (usize, &Entry)| {
@@ -117,7 +117,7 @@ fn describe_refusals(trace: &Trace, instance: InstanceId, first: u64, last: u64)
 }
 
 /// The time after which a run is aborted: the longest wait for the last call, and an arbitrary margin.
-fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+fn limit_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     let last = schedule.entries.iter().map(|entry| match entry {
         Entry::Calls { from_ms, count, every_ms, .. } => from_ms + count * every_ms,
         _ => 0,
@@ -126,7 +126,7 @@ fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
 }
 
 /// Creates the balancer, makes each call in a task of its own, and waits for all of them.
-async fn run_schedule(make: Make, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(make: Make, seed: Seed, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     let environment = Arc::new(Environment::new(async_run.clone(), &schedule));
     let random = seed.stream("random");
     let balancer = async_run.keep(make(environment.clone(), environment.clone(), schedule.setup.policy, random));
@@ -151,7 +151,7 @@ struct PlannedCall {
 }
 
 /// The calls of a schedule, in order of time.
-fn workload(schedule: &Plan<Setup, Entry>) -> Vec<PlannedCall> {
+fn workload(schedule: &Schedule<Setup, Entry>) -> Vec<PlannedCall> {
     let mut calls = Vec::new();
     for entry in &schedule.entries {
         if let Entry::Calls { from_ms, count, every_ms, give_up_after_ms } = *entry {

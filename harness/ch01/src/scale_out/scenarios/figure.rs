@@ -4,7 +4,7 @@
 //! does, not what the textbook says. The promises end at 32 workers, but the figure goes further, because the bend is
 //! the interesting part.
 
-use explore::Plan;
+use explore::Schedule;
 use harness::exercise::World;
 use render::chart::{Chart, Series};
 use sim::Seed;
@@ -80,7 +80,7 @@ fn tasks_per_second(history: &History) -> f64 {
 /// Runs a job on this many workers, of which `slow` are slow.
 fn play(datacenter: &Datacenter, workers: u32, slow: u32) -> Result<History, String> {
     let faults = (0..slow).map(|nth| Entry::Slow { worker: nth * SLOW_ONE_IN, times: SLOW_TIMES }).collect();
-    let mut schedule: Plan<_, _> = Job { workers, tasks: u64::from(workers) * TASKS_PER_WORKER }.with(faults);
+    let mut schedule: Schedule<_, _> = Job { workers, tasks: u64::from(workers) * TASKS_PER_WORKER }.with(faults);
     schedule.setup.detail = Detail::Numbers;
     let history = datacenter.play(Seed::new(1).part("figure", 0), &schedule).into_seen()?;
     match &history.outcome {

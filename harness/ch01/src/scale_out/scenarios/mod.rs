@@ -8,7 +8,6 @@ pub mod speeds;
 
 use std::ops::Range;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
@@ -28,7 +27,7 @@ const MAX_POISON_AFTER: u32 = 6;
 const MAX_OUTAGE_MS: u64 = 70_000;
 
 /// A job with its policy and its faults.
-pub type Schedule = Plan<Setup, Entry>;
+pub type Schedule = explore::Schedule<Setup, Entry>;
 
 /// The size of a job.
 struct Job {
@@ -41,7 +40,7 @@ impl Job {
     fn with(self, entries: Vec<Entry>) -> Schedule {
         let Job { workers, tasks } = self;
         let entries = [Entry::Job { tasks, workers }].into_iter().chain(entries).collect();
-        Plan { setup: Setup { policy: default_policy(workers), detail: Detail::Events }, entries }
+        explore::Schedule { setup: Setup { policy: default_policy(workers), detail: Detail::Events }, entries }
     }
 }
 

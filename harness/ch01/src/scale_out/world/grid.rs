@@ -9,7 +9,7 @@ use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::AsyncRun;
 use harness::remote_runtime::MemoryWatch;
 use sim::{EventId, Lane, MessageId, Random, Seed, Tone};
@@ -33,7 +33,7 @@ const SLACK_MS: u64 = 2;
 /// The source and the workers.
 pub struct Grid {
     async_run: AsyncRun,
-    schedule: Plan<Setup, Entry>,
+    schedule: Schedule<Setup, Entry>,
     tasks: u64,
     pub workers: Workers,
     state: Mutex<State>,
@@ -60,7 +60,7 @@ fn peak_bytes(watch: &MemoryWatch) -> usize {
 
 impl Grid {
     /// Creates a source from which no task was taken yet, and idle workers.
-    pub fn new(async_run: AsyncRun, schedule: Plan<Setup, Entry>, seed: Seed) -> Self {
+    pub fn new(async_run: AsyncRun, schedule: Schedule<Setup, Entry>, seed: Seed) -> Self {
         let tasks = tasks(&schedule.entries);
         let workers = Workers::new(&schedule, seed);
         let state = State {

@@ -18,7 +18,7 @@ mod workers;
 use std::sync::Arc;
 use std::time::Duration;
 
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use sim::{Seed, Tone, Trace};
@@ -48,9 +48,9 @@ const GRACE_MS: u64 = 60_000;
 impl World for Datacenter {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let schedule = schedule.clone();
         let workers = if schedule.setup.detail == Detail::Events { schedule.setup.policy.workers } else { 0 };
         let trace = Trace::new(["coordinator".to_owned()].into_iter().chain((0..workers).map(worker_name)));
@@ -60,7 +60,7 @@ impl World for Datacenter {
 }
 
 /// The time after which a job is taken to hang.
-fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+fn limit_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     let policy = &schedule.setup.policy;
     // The contract bounds the duration only if four tasks per worker may be open. With fewer, each task may wait for
     // timeouts while nothing else is done. The factors only have to be generous, and assume one task at a time.
@@ -72,12 +72,12 @@ fn quiet_period_ms(policy: &Policy) -> u64 {
     QUIET_PERIOD_MS + policy.rest_ms + policy.timeout_ms
 }
 
-fn begins_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+fn begins_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     schedule.entries.iter().map(|entry| if let Entry::Begins { at_ms } = entry { *at_ms } else { 0 }).sum()
 }
 
 /// Creates the coordinator, runs its job, and watches it for a while afterwards.
-async fn run_schedule(make: Make, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(make: Make, seed: Seed, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     let grid = Arc::new(Grid::new(async_run.clone(), schedule.clone(), seed));
     grid.announce_faults();
     let coordinator = async_run.keep(make(grid.clone(), grid.clone(), schedule.setup.policy));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::play;
 use sim::{Seed, Trace};
 
@@ -13,7 +13,7 @@ use super::schedule::{Detail, Entry, Setup, default_policy};
 /// The only worker is given a task at each of these times. Returns how many it was given, if they are too many.
 fn too_many(outages: &[Entry], times_ms: &[u64]) -> Option<u64> {
     let entries = [Entry::Job { tasks: 1, workers: 1 }].iter().chain(outages).cloned().collect();
-    let schedule = Plan { setup: Setup { policy: default_policy(1), detail: Detail::Executions }, entries };
+    let schedule = Schedule { setup: Setup { policy: default_policy(1), detail: Detail::Executions }, entries };
     let seed = Seed::new(1);
     let played = play(seed, 10_000, Trace::new(["coordinator".to_owned()]), |async_run| async move {
         let grid = Arc::new(Grid::new(async_run.clone(), schedule, seed));

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use explore::Plan;
+use explore::Schedule;
 use rand::RngExt;
 use sim::{Random, Seed};
 
@@ -31,7 +31,7 @@ struct Chunk {
 }
 
 impl Chunk {
-    fn draw(random: &mut Random, schedule: &Plan<Setup, Entry>) -> Self {
+    fn draw(random: &mut Random, schedule: &Schedule<Setup, Entry>) -> Self {
         let lines = random.random_range(1_000..1_000_000);
         let errors = random.random_range(0..lines / 10);
         let same = schedule.entries.iter().find_map(|entry| match *entry {
@@ -80,7 +80,7 @@ pub struct Workers {
 }
 
 impl Workers {
-    pub fn new(schedule: &Plan<Setup, Entry>, seed: Seed) -> Self {
+    pub fn new(schedule: &Schedule<Setup, Entry>, seed: Seed) -> Self {
         let tasks = tasks(&schedule.entries);
         let mut random = seed.stream("chunks");
         let chunks = (0..tasks).map(|_| Chunk::draw(&mut random, schedule)).collect();

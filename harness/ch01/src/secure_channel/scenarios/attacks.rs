@@ -23,7 +23,7 @@ pub fn half_a_secret(draw: &mut Draw) -> Schedule {
 
 /// Both ends send secret messages. Finds messages that bypass the encryption.
 pub fn secrets(draw: &mut Draw) -> Schedule {
-    Plan { setup: setup(draw, Cast::Both), entries: few_messages(draw) }
+    explore::Schedule { setup: setup(draw, Cast::Both), entries: few_messages(draw) }
 }
 
 /// The position to attack, in turn: the first message, the second, the hello, and a client's proof or a server's
@@ -54,7 +54,7 @@ fn tampering(draw: &mut Draw, place: Place, from: Side, tamper: Tamper) -> Sched
         let to_ms = BEGIN_MS + draw.random.random_range(5..=50);
         entries.push(Entry::Held { from, from_ms: hold_from_ms(from), to_ms });
     }
-    Plan { setup: closed_by(from, setup(draw, Cast::Only(from.other()))), entries }
+    explore::Schedule { setup: closed_by(from, setup(draw, Cast::Only(from.other()))), entries }
 }
 
 /// The end under test has said its own goodbye before `from` sends anything.
@@ -113,7 +113,7 @@ pub fn recording(draw: &mut Draw) -> Schedule {
     let cast = Cast::Only(from.other());
     let mut entries = few_messages(draw);
     entries.push(Entry::Replay { of: from });
-    Plan { setup: setup(draw, cast), entries }
+    explore::Schedule { setup: setup(draw, cast), entries }
 }
 
 /// The stream ends with an alert instead of a goodbye, after good messages. Finds an end that takes any alert for a
@@ -127,7 +127,7 @@ pub fn late_alert(draw: &mut Draw) -> Schedule {
         Entry::Says { who, at_ms: BEGIN_MS + 30, count: 2, bytes: 300 },
         flip,
     ];
-    Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
+    explore::Schedule { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
 }
 
 /// The stream ends without a goodbye while hundreds of good messages wait to be received. Finds an error that is lost
@@ -142,7 +142,7 @@ pub fn cut_behind_a_backlog(draw: &mut Draw) -> Schedule {
         Entry::Tampers { from, place: Place::Goodbye, tamper: Tamper::Cut { per_mille: 0 } },
         Entry::Busy { who, after: 1, until_ms: BEGIN_MS + 50 },
     ];
-    Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
+    explore::Schedule { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
 }
 
 /// The stream ends too early. Finds an end that reports a clean end without having received a goodbye.
@@ -171,7 +171,7 @@ pub fn cuts(draw: &mut Draw) -> Schedule {
 pub fn refused_late(draw: &mut Draw) -> Schedule {
     let mut entries = few_messages(draw);
     entries.push(Entry::Poses { who: Side::Server, what: Pose::Refuses });
-    Plan { setup: closed_by(Side::Server, setup(draw, Cast::Only(Side::Client))), entries }
+    explore::Schedule { setup: closed_by(Side::Server, setup(draw, Cast::Only(Side::Client))), entries }
 }
 
 /// The point in a length-prefixed message at which the peer closes the channel.
@@ -218,7 +218,7 @@ pub fn early_goodbye(draw: &mut Draw) -> Schedule {
     }
     let mut setup = closed_by(from, setup(draw, Cast::Only(from.other())));
     setup.limits.max_message_bytes = u32::MAX as usize;
-    let schedule = Plan { setup, entries };
+    let schedule = explore::Schedule { setup, entries };
     if is_half_closed { after_a_goodbye(schedule, from) } else { schedule }
 }
 
@@ -235,7 +235,7 @@ pub fn fails_while_answering(draw: &mut Draw) -> Schedule {
         Entry::Slow { from: who },
     ];
     entries.extend(draw.random.random_bool(0.5).then_some(Entry::Drops { who }));
-    Plan { setup: closed_by(from, setup(draw, Cast::Only(who))), entries }
+    explore::Schedule { setup: closed_by(from, setup(draw, Cast::Only(who))), entries }
 }
 
 /// A session fails while the end under test is busy with other things. Finds an alert that is lost with a cancelled
@@ -275,5 +275,5 @@ pub fn fails_while_busy(draw: &mut Draw) -> Schedule {
             entries.push(Entry::SayTogether { who: from.other(), at_ms, count, bytes: 50 });
         }
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }

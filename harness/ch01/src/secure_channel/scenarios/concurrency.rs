@@ -22,7 +22,7 @@ pub fn both_ways(draw: &mut Draw) -> Schedule {
     let entries = short_exchange(draw);
     let setup = Setup { at_once: true, ..setup(draw, cast) };
     match cast {
-        Cast::Both => Plan { setup, entries },
+        Cast::Both => explore::Schedule { setup, entries },
         Cast::Only(who) if has_long_messages => long_and_short(draw, who, setup),
         Cast::Only(who) => while_tasks_send(draw, who, setup),
     }
@@ -54,7 +54,7 @@ fn while_tasks_send(draw: &mut Draw, who: Side, setup: Setup) -> Schedule {
     entries.extend(overlapping(who, at_ms + 1..at_ms + 21));
     // The goodbye, too, arrives while the tasks are still sending.
     entries.push(Entry::Hurries { who: who.other() });
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// Thousands of messages arrive while many tasks of the client send. They wait for a while before the first `receive`.
@@ -76,7 +76,7 @@ pub fn most_messages_both_ways(draw: &mut Draw) -> Schedule {
         Entry::Busy { who, after: 0, until_ms: at_ms + 201 },
         Entry::Impatient { who, every_ms: 50, rests_ms: 0 },
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// An end sends a long message into a slow network, and short messages come the other way. Later a long message
@@ -96,7 +96,7 @@ fn long_and_short(draw: &mut Draw, who: Side, setup: Setup) -> Schedule {
         bytes: draw.random.random_range(40_000..=60_000),
     });
     entries.push(Entry::Pieces { from, bytes: 4_000, every_ms: 5 });
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One more task sends every millisecond. That is faster than a slow network, so even an end that joins messages always
@@ -122,7 +122,8 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=max_tasks);
     let bytes = draw.random.random_range(max_bytes / 2..=max_bytes);
     let together = Entry::SayTogether { who, at_ms: BEGIN_MS, count, bytes };
-    let mut schedule = Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
+    let mut schedule =
+        explore::Schedule { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
     if who == Side::Server {
         // The network is already busy, so all tasks queue up behind one message.
         schedule.entries[0] = Entry::SayTogether { who, at_ms: BEGIN_MS + 1, count, bytes };
@@ -147,7 +148,7 @@ pub fn most_tasks(draw: &mut Draw) -> Schedule {
         vec![Entry::SayTogether { who, at_ms: BEGIN_MS + 1, count: 399, bytes }, Entry::Slow { from: who }];
     entries.push(Entry::SayTogether { who, at_ms: BEGIN_MS, count: 1, bytes: 50 });
     entries.push(Entry::Leaves { who });
-    Plan { setup: closed_by(who.other(), setup(draw, Cast::Only(who))), entries }
+    explore::Schedule { setup: closed_by(who.other(), setup(draw, Cast::Only(who))), entries }
 }
 
 /// Receives that are given up while a long message trickles in; half of the time the same end sends meanwhile. Finds a
@@ -186,7 +187,7 @@ pub fn impatience(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Slow { from: who });
     }
     let setup = closed_by(from, setup(draw, Cast::Only(who)));
-    Plan { setup: Setup { at_once: sends_meanwhile, ..setup }, entries }
+    explore::Schedule { setup: Setup { at_once: sends_meanwhile, ..setup }, entries }
 }
 
 /// The server has a backlog, and gives up a receive every millisecond. Finds a `receive` that yields while it holds a
@@ -219,5 +220,5 @@ pub fn close_calls(draw: &mut Draw) -> Schedule {
     }
     // An end may answer every key update, and rustls accepts only 32 of them without a message in between.
     entries.extend((1..=8).map(|nth| Entry::Says { who, at_ms: BEGIN_MS + nth * 100, count: 1, bytes: 50 }));
-    Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
+    explore::Schedule { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
 }

@@ -13,13 +13,13 @@ pub fn only_open(draw: &mut Draw) -> Schedule {
     let is_fragmented = draw.index >= 2;
     let mut entries = vec![Entry::Leaves { who }, Entry::Drops { who }];
     entries.extend(is_fragmented.then_some(Entry::Pieces { from: who.other(), bytes: 100, every_ms: 0 }));
-    Plan { setup: closed_by(who.other(), setup(draw, Cast::Only(who))), entries }
+    explore::Schedule { setup: closed_by(who.other(), setup(draw, Cast::Only(who))), entries }
 }
 
 /// A few short messages in each direction. Finds basic mistakes in framing, sending and receiving.
 pub fn short_messages(draw: &mut Draw) -> Schedule {
     let cast = any_cast(draw);
-    Plan { setup: setup(draw, cast), entries: few_messages(draw) }
+    explore::Schedule { setup: setup(draw, cast), entries: few_messages(draw) }
 }
 
 /// Empty messages arrive in one piece with another message, before it and after it. Finds a receiver that skips an
@@ -28,7 +28,7 @@ pub fn empty_messages(draw: &mut Draw) -> Schedule {
     let from = draw.case(&Side::ALL);
     let mut entries = Vec::from([0, 50, 0].map(|bytes| Entry::Says { who: from, at_ms: BEGIN_MS, count: 1, bytes }));
     entries.push(Entry::Held { from, from_ms: BEGIN_MS, to_ms: BEGIN_MS + 20 });
-    Plan { setup: closed_by(from, setup(draw, Cast::Only(from.other()))), entries }
+    explore::Schedule { setup: closed_by(from, setup(draw, Cast::Only(from.other()))), entries }
 }
 
 /// Messages arrive in one piece. So a receive that is given up at once has a whole message at hand. Finds a `receive`
@@ -40,7 +40,7 @@ pub fn impatient_with_a_message(draw: &mut Draw) -> Schedule {
         Entry::Held { from, from_ms: BEGIN_MS, to_ms: BEGIN_MS + 20 },
         Entry::Impatient { who: from.other(), every_ms: 7, rests_ms: 0 },
     ];
-    Plan { setup: closed_by(from, setup(draw, Cast::Only(from.other()))), entries }
+    explore::Schedule { setup: closed_by(from, setup(draw, Cast::Only(from.other()))), entries }
 }
 
 /// The end under test is given a message that is one byte too long, and then one that just fits. Finds a limit that is
@@ -50,7 +50,7 @@ pub fn too_long_to_send(draw: &mut Draw) -> Schedule {
     let mut setup = closed_by(who, setup(draw, Cast::Only(who)));
     let max_bytes = draw.random.random_range(100..=2_000);
     setup.limits.max_message_bytes = max_bytes;
-    Plan {
+    explore::Schedule {
         setup,
         entries: vec![
             Entry::Says { who, at_ms: BEGIN_MS, count: 1, bytes: max_bytes + 1 },

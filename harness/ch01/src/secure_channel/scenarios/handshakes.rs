@@ -46,7 +46,7 @@ fn misbehaving_peer(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
     }
     entries.extend(has_short_chains.then_some(Entry::ShortChains));
     entries.extend(drops_failed_channel.then_some(Entry::Drops { who: who.other() }));
-    Plan { setup: setup(draw, Cast::Only(who.other())), entries }
+    explore::Schedule { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
 /// A peer that no trusted authority vouches for, or that has copied or forged its certificate. Sometimes the
@@ -114,7 +114,7 @@ pub fn expired(draw: &mut Draw) -> Schedule {
 pub fn expired_issuers(draw: &mut Draw) -> Schedule {
     let who = draw.case(&Side::ALL);
     let entries = vec![Entry::Poses { who, what: Pose::ExpiredIssuer }];
-    Plan { setup: setup(draw, Cast::Only(who.other())), entries }
+    explore::Schedule { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
 /// A client that shows no certificate. Finds a server for which client authentication is optional.
@@ -149,7 +149,7 @@ pub fn failing_handshakes(draw: &mut Draw) -> Schedule {
 pub fn flood(draw: &mut Draw) -> Schedule {
     let who = any_side(draw);
     let entries = vec![Entry::Poses { who, what: Pose::Floods }];
-    Plan { setup: setup(draw, Cast::Only(who.other())), entries }
+    explore::Schedule { setup: setup(draw, Cast::Only(who.other())), entries }
 }
 
 /// The stream ends in the middle of the first bytes of the handshake. Finds an end that stays usable after such a
@@ -158,7 +158,7 @@ pub fn half_a_hello(draw: &mut Draw) -> Schedule {
     let from = side_in_turn(draw);
     let mut entries = few_messages(draw);
     entries.push(Entry::Tampers { from, place: Place::Handshake(1), tamper: Tamper::Cut { per_mille: 500 } });
-    Plan { setup: setup(draw, Cast::Only(from.other())), entries }
+    explore::Schedule { setup: setup(draw, Cast::Only(from.other())), entries }
 }
 
 /// A handshake timeout of more than a day. It is not a round number, so that any rounding shows.

@@ -158,7 +158,7 @@ pub fn any_talk(draw: &mut Draw, feature: Feature) -> Schedule {
         // The limit is zero in this run, and each refusal may leak a resource.
         entries.push(Entry::Says { who, at_ms: BEGIN_MS, count: 300, bytes: 1 });
     }
-    let mut schedule = Plan { setup, entries };
+    let mut schedule = explore::Schedule { setup, entries };
     if case.stalls {
         let prefix_bytes = if case.stalls_after_prefix { LENGTH_BYTES } else { draw.random.random_range(1..=3) };
         halt_in_a_length(&mut schedule, who, prefix_bytes);

@@ -83,7 +83,7 @@ pub fn any_attack(draw: &mut Draw, attack: Attack) -> Schedule {
         setup.limits.max_message_bytes = bytes;
     }
 
-    let mut schedule = Plan { setup, entries: attacked_messages(draw, &case, at_ms, bytes) };
+    let mut schedule = explore::Schedule { setup, entries: attacked_messages(draw, &case, at_ms, bytes) };
     schedule.entries.extend(delivery(draw, from, at_ms));
     add_activities(draw, &mut schedule, &case, at_ms);
     schedule.entries.extend(rare_tls(draw, from));
@@ -123,7 +123,7 @@ fn attacked_messages(draw: &mut Draw, case: &Case, at_ms: u64, bytes: usize) -> 
 
 /// Adds random activities around the attack at `at_ms`, and removes those that contradict the state of the case.
 fn add_activities(draw: &mut Draw, schedule: &mut Schedule, case: &Case, at_ms: u64) {
-    let Plan { setup, entries } = schedule;
+    let explore::Schedule { setup, entries } = schedule;
     let from = case.from;
     let who = from.other();
     let before_arrival_ms = at_ms + setup.latency_ms - 1;

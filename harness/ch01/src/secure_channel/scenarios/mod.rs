@@ -17,7 +17,6 @@ pub mod talk;
 
 use std::ops::RangeInclusive;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
@@ -26,7 +25,7 @@ use super::world::schedule::{
     BEGIN_MS, Cast, Entry, LENGTH_BYTES, Lack, MAX_ACCEPT_MS, Place, Pose, Setup, Side, Tamper,
 };
 
-pub type Schedule = Plan<Setup, Entry>;
+pub type Schedule = explore::Schedule<Setup, Entry>;
 
 /// Longer than what fits into one TLS record (16 KiB) or into the buffer that rustls keeps by itself (64 KiB).
 const MAX_MESSAGE_BYTES: usize = 160_000;

@@ -29,7 +29,7 @@ pub(super) fn backlog(draw: &mut Draw, who: Side, after: usize) -> Schedule {
     ];
     let mut setup = closed_by(from, setup(draw, Cast::Only(who)));
     setup.limits.max_message_bytes = HUGE_MESSAGE_BYTES;
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The client has a backlog: it receives one message, and the others a day later. Finds a receiver that loses buffered
@@ -44,7 +44,7 @@ pub fn client_backlog(draw: &mut Draw) -> Schedule {
 pub fn most_messages(draw: &mut Draw) -> Schedule {
     let who = any_side(draw);
     let entries = vec![Entry::Chatters { who, at_ms: BEGIN_MS, count: 1_100 }];
-    Plan { setup: closed_by(who, setup(draw, Cast::Only(who))), entries }
+    explore::Schedule { setup: closed_by(who, setup(draw, Cast::Only(who))), entries }
 }
 
 /// A spread of message lengths, from empty to the limit.
@@ -122,7 +122,7 @@ pub fn sizes(draw: &mut Draw) -> Schedule {
     } else {
         entries.extend(any_pieces(draw));
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One huge message on a slow network. Nothing follows it, so no later message can flush it. Finds a sender that calls
@@ -136,7 +136,7 @@ pub fn huge_message(draw: &mut Draw) -> Schedule {
     entries
         .extend([Entry::Slow { from: who }, Entry::Says { who, at_ms: BEGIN_MS, count: 1, bytes: HUGE_MESSAGE_BYTES }]);
     entries.extend(any_pieces(draw));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The second half of the first message comes after hours. The last message is empty, and comes after a day of silence.
@@ -155,7 +155,7 @@ pub fn day_of_silence(draw: &mut Draw) -> Schedule {
     entries.push(Entry::Tampers { from: who, place: Place::Message(1), tamper });
     entries.push(Entry::Says { who, at_ms: BEGIN_MS + 80 + SILENCE_MS, count: 1, bytes: 0 });
     entries.extend(any_pieces(draw));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The client's proof of identity reaches the server minutes late, together with all its messages and its goodbye.
@@ -173,7 +173,7 @@ pub fn late_proof(draw: &mut Draw) -> Schedule {
         entries.push(of_any_size(draw, who, BEGIN_MS + nth * 10));
     }
     entries.extend(any_pieces(draw));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One long message, or a few shorter ones.
@@ -273,7 +273,7 @@ fn closes_with_silence(draw: &mut Draw, silence_ms: u64) -> Schedule {
             Entry::Slow { from }
         });
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The end under test closes the channel between two receives. The other end's goodbye has already arrived. Finds an
@@ -287,7 +287,7 @@ pub fn both_close(draw: &mut Draw) -> Schedule {
         Entry::Held { from, from_ms: BEGIN_MS, to_ms: BEGIN_MS + 20 },
         Entry::Busy { who, after: 1, until_ms: BEGIN_MS + 300 },
     ];
-    Plan { setup: Setup { at_once: true, closer: who, ..setup(draw, Cast::Only(who)) }, entries }
+    explore::Schedule { setup: Setup { at_once: true, closer: who, ..setup(draw, Cast::Only(who)) }, entries }
 }
 
 /// The other end announces a message that is too long. Finds a receiver that checks the length wrongly, or only after
@@ -315,7 +315,7 @@ pub fn boasts(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Says { who: from, at_ms: BEGIN_MS, count: 1, bytes: short });
         entries.push(Entry::Held { from, from_ms: hold_from_ms(from), to_ms: BEGIN_MS + 20 });
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// A message for the end under test stops halfway. More messages follow, each after a silence. The durations range from

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, poll_once, sleep, timeout};
 use sim::{EventId, Lane, Tone};
 use tokio::task::JoinHandle;
@@ -79,7 +79,7 @@ pub struct EndDriver {
 
 impl EndDriver {
     /// The driver for this side of the schedule.
-    pub fn new(async_run: &AsyncRun, network: &Arc<Network>, schedule: &Plan<Setup, Entry>, side: Side) -> Self {
+    pub fn new(async_run: &AsyncRun, network: &Arc<Network>, schedule: &Schedule<Setup, Entry>, side: Side) -> Self {
         let Settings { mut options, credentials, server_name } = Settings::of(schedule, side);
         let mut busy = (0, 0);
         let mut own_close_ms = (schedule.setup.closer == side).then(|| close_ms(schedule));

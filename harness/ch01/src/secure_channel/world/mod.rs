@@ -26,7 +26,7 @@ mod tls;
 
 use std::time::Duration;
 
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, Played, play, sleep};
 use harness::exercise::World;
 use sim::{Seed, Tone, Trace};
@@ -53,9 +53,9 @@ const REPLAY_EVERY_MS: u64 = 40;
 impl World for ChannelWorld {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let trace = Trace::new([Side::Client.name(), "network", Side::Server.name()]);
         let schedule = schedule.clone();
         play(seed, limit_ms(&schedule), trace, |async_run| run_schedule(self.make, schedule, async_run))
@@ -64,7 +64,7 @@ impl World for ChannelWorld {
 
 /// A limit on virtual time that no run should reach. The driver gives up on each call that hangs after
 /// [`CALL_TIMEOUT_MS`], and the factor is a generous allowance for many such calls.
-fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+fn limit_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     let done_ms = Side::ALL.map(|side| done_ms(schedule, side)).into_iter().max().unwrap_or(0);
     done_ms + schedule.setup.limits.handshake_timeout_ms + 100 * CALL_TIMEOUT_MS
 }
@@ -84,7 +84,7 @@ fn announce_faults(async_run: &AsyncRun, entries: &[Entry]) {
 }
 
 /// Plays the session, and then the recordings.
-async fn run_schedule(make: Constructors, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(make: Constructors, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     announce_faults(&async_run, &schedule.entries);
     let network = Network::new(async_run.clone(), WireFaults::of(&schedule));
     let drivers = Side::ALL.map(|side| EndDriver::new(&async_run, &network, &schedule, side));
@@ -131,7 +131,7 @@ async fn run_schedule(make: Constructors, schedule: Plan<Setup, Entry>, async_ru
 async fn play_another(
     make: Constructors,
     async_run: &AsyncRun,
-    schedule: &Plan<Setup, Entry>,
+    schedule: &Schedule<Setup, Entry>,
     who: Side,
 ) -> SideHistory {
     async_run.note(async_run.lane(who.name()), Tone::Plain, format!("another {who} begins, with another certificate"));
@@ -144,7 +144,7 @@ async fn play_another(
 async fn play_again(
     make: Constructors,
     async_run: &AsyncRun,
-    schedule: &Plan<Setup, Entry>,
+    schedule: &Schedule<Setup, Entry>,
     who: Side,
     config: Option<Config>,
 ) -> SideHistory {
@@ -161,13 +161,13 @@ async fn play_again(
 async fn play_alone(
     make: Constructors,
     async_run: &AsyncRun,
-    schedule: &Plan<Setup, Entry>,
+    schedule: &Schedule<Setup, Entry>,
     side: Side,
     entries: Vec<Entry>,
     adapt: impl Fn(&mut EndDriver),
 ) -> SideHistory {
     let network = Network::new(async_run.clone(), WireFaults::fault_free(schedule.setup.latency_ms));
-    let alone = Plan { setup: Setup { cast: Cast::Only(side), ..schedule.setup.clone() }, entries };
+    let alone = Schedule { setup: Setup { cast: Cast::Only(side), ..schedule.setup.clone() }, entries };
     let [history, _] = [side, side.other()].map(|side| {
         let mut driver = EndDriver::new(async_run, &network, &alone, side);
         adapt(&mut driver);
@@ -180,7 +180,7 @@ async fn play_alone(
 async fn replay(
     make: Constructors,
     async_run: &AsyncRun,
-    schedule: &Plan<Setup, Entry>,
+    schedule: &Schedule<Setup, Entry>,
     of: Side,
     recording: &[Vec<u8>],
 ) -> SideHistory {
@@ -203,7 +203,7 @@ async fn replay(
         }
         wire.finish().await;
     });
-    let alone = Plan { setup: schedule.setup.clone(), entries: Vec::new() };
+    let alone = Schedule { setup: schedule.setup.clone(), entries: Vec::new() };
     let history = tokio::spawn(EndDriver::new(async_run, &network, &alone, of.other()).play(make)).await;
     player.abort();
     history.unwrap_or_default()

@@ -10,7 +10,7 @@
 
 use std::fmt;
 
-use explore::Plan;
+use explore::Schedule;
 
 use super::super::contract::Limits;
 use super::identities::BANK;
@@ -378,7 +378,7 @@ pub struct WireFaults {
 
 impl WireFaults {
     /// The behaviour that the schedule's entries describe.
-    pub fn of(schedule: &Plan<Setup, Entry>) -> Self {
+    pub fn of(schedule: &Schedule<Setup, Entry>) -> Self {
         let mut faults = WireFaults::fault_free(schedule.setup.latency_ms);
         for entry in &schedule.entries {
             match *entry {

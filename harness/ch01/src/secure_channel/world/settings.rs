@@ -1,7 +1,7 @@
 //! Derives from a schedule the TLS settings of the client or the server. The code under test gets `credentials` and a
 //! `server_name`, while an end that the harness provides gets `options`.
 
-use explore::Plan;
+use explore::Schedule;
 
 use super::super::contract::Credentials;
 use super::config::PeerOptions;
@@ -17,7 +17,7 @@ pub struct Settings {
 
 impl Settings {
     /// Valid default settings for this side, changed by each entry that concerns it or its peer.
-    pub fn of(schedule: &Plan<Setup, Entry>, side: Side) -> Self {
+    pub fn of(schedule: &Schedule<Setup, Entry>, side: Side) -> Self {
         let mut options = PeerOptions::default();
         let [usual, untrusted] = match side {
             Side::Client => [Identity::Till, Identity::UntrustedTill],

@@ -1,7 +1,7 @@
 //! Derives from a schedule the timetable of the client or the server: which messages it sends when, and when it closes
 //! the channel.
 
-use explore::Plan;
+use explore::Schedule;
 
 use super::schedule::{BEGIN_MS, Entry, Setup, Side, Tamper};
 
@@ -10,7 +10,7 @@ use super::schedule::{BEGIN_MS, Entry, Setup, Side, Tamper};
 const AFTER_LAST_MS: u64 = 60;
 
 /// When this side has nothing more to send.
-fn last_ms(schedule: &Plan<Setup, Entry>, side: Side) -> u64 {
+fn last_ms(schedule: &Schedule<Setup, Entry>, side: Side) -> u64 {
     let last = schedule.entries.iter().map(|entry| match *entry {
         Entry::Says { who, at_ms, .. }
         | Entry::SayTogether { who, at_ms, .. }
@@ -29,7 +29,7 @@ fn last_ms(schedule: &Plan<Setup, Entry>, side: Side) -> u64 {
 }
 
 /// When everything that this side sends should have arrived.
-pub fn done_ms(schedule: &Plan<Setup, Entry>, side: Side) -> u64 {
+pub fn done_ms(schedule: &Schedule<Setup, Entry>, side: Side) -> u64 {
     let held_to_ms = schedule.entries.iter().filter_map(|entry| match entry {
         Entry::Held { to_ms, .. } => Some(*to_ms),
         _ => None,
@@ -38,7 +38,7 @@ pub fn done_ms(schedule: &Plan<Setup, Entry>, side: Side) -> u64 {
 }
 
 /// When the closer closes the channel. The other end may have something to say after that.
-pub fn close_ms(schedule: &Plan<Setup, Entry>) -> u64 {
+pub fn close_ms(schedule: &Schedule<Setup, Entry>) -> u64 {
     let last_ms = last_ms(schedule, schedule.setup.closer);
     if schedule.setup.in_a_hurry { last_ms } else { last_ms + AFTER_LAST_MS + 4 * schedule.setup.latency_ms }
 }
@@ -58,7 +58,7 @@ pub struct Step {
 }
 
 /// The messages that this side sends, in order of time. They are numbered in that order.
-pub fn steps(schedule: &Plan<Setup, Entry>, side: Side) -> Vec<Step> {
+pub fn steps(schedule: &Schedule<Setup, Entry>, side: Side) -> Vec<Step> {
     let mut steps = Vec::new();
     for entry in &schedule.entries {
         let (at_ms, lengths) = match *entry {

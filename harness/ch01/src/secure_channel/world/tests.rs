@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use explore::{Outcome, Plan};
+use explore::{Outcome, Schedule};
 use harness::exercise::World;
 use sim::Seed;
 
@@ -20,11 +20,11 @@ const WORLD: ChannelWorld = ChannelWorld {
     },
 };
 
-fn schedule(entries: Vec<Entry>) -> Plan<Setup, Entry> {
+fn schedule(entries: Vec<Entry>) -> Schedule<Setup, Entry> {
     let limits = Limits { handshake_timeout_ms: 500, max_message_bytes: 1_000 };
     let setup =
         Setup { cast: Cast::Both, closer: Side::Client, in_a_hurry: false, at_once: false, limits, latency_ms: 5 };
-    Plan { setup, entries }
+    Schedule { setup, entries }
 }
 
 /// Runs a schedule with these entries to its end, and passes the history to `inspect`.
@@ -35,7 +35,7 @@ fn with_history<T>(entries: Vec<Entry>, inspect: impl FnOnce(&History) -> T) -> 
 /// The error of `open` at an end whose peer `who` misbehaves in this way.
 fn refusal(who: Side, what: Pose) -> String {
     let schedule = schedule(vec![Entry::Poses { who, what }]);
-    let schedule = Plan { setup: Setup { cast: Cast::Only(who.other()), ..schedule.setup }, ..schedule };
+    let schedule = Schedule { setup: Setup { cast: Cast::Only(who.other()), ..schedule.setup }, ..schedule };
     let played = WORLD.play(Seed::new(1), &schedule);
     match &played.seen().expect("it comes to its end").at(who.other()).opened {
         Some(Err(ChannelError::Tls { reason })) => reason.clone(),
@@ -79,7 +79,7 @@ fn every_certificate_is_wrong_in_the_way_it_claims() {
 fn a_peer_that_reconnects_has_to_show_a_certificate_again() {
     for who in Side::ALL {
         let schedule = schedule(vec![Entry::Returns { who }]);
-        let schedule = Plan { setup: Setup { cast: Cast::Only(who.other()), ..schedule.setup }, ..schedule };
+        let schedule = Schedule { setup: Setup { cast: Cast::Only(who.other()), ..schedule.setup }, ..schedule };
         let played = WORLD.play(Seed::new(1), &schedule);
         let history = played.seen().expect("it comes to its end");
         assert_eq!(history.at(who.other()).opened, Some(Ok(())));

@@ -1,7 +1,6 @@
 //! Scenarios in which the sender's link breaks. From the first failed write on, `send` and `finish` must return
 //! `Broken` without waiting. Most of them take their slow link from the scenario [`short`].
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
@@ -29,7 +28,7 @@ pub fn break_in_the_end_frame(draw: &mut Draw) -> Schedule {
     let end_frame_offset = if has_data_frame { HEADER_BYTES + LENGTH_BYTES } else { 0 };
     let mut entries = Vec::from_iter(has_data_frame.then(|| Burst { count: 1, bytes: 0, make: Make::Noise }.at_ms(0)));
     entries.push(Entry::Break { offset: end_frame_offset + draw.random.random_range(0..HEADER_BYTES) });
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The link breaks after all records are on the wire, and perhaps more records follow. Finds a sender that forgets an
@@ -54,7 +53,7 @@ pub fn break_while_idle(draw: &mut Draw) -> Schedule {
         let bytes = length(draw, 20..=80, POLICY.frame_bytes);
         entries.push(Entry::Records { from_ms: 600, count, every_ms: 100, bytes, make: Make::Telemetry });
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The link breaks while the caller waits to finish after a few records. Finds a `finish` that hangs or reports
@@ -67,7 +66,7 @@ pub fn break_while_finishing(draw: &mut Draw) -> Schedule {
         // Within the first record, which has at least 300 bytes that do not compress.
         Entry::Break { offset: draw.random.random_range(0..=300) },
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The link breaks under records that fill the window several times, and the caller tries to send each of them. Finds a
@@ -84,7 +83,7 @@ pub fn break_with_a_full_window(draw: &mut Draw) -> Schedule {
         // The records have at least 12,000 bytes, so more than a window of them is left after the break.
         Entry::Break { offset: draw.random.random_range(0..=5_000) },
     ];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The link breaks after more than a thousand frames, and the next write is a data frame or the end frame. Finds a
@@ -97,5 +96,5 @@ pub fn break_late(draw: &mut Draw) -> Schedule {
     let mut entries =
         vec![full_frames(1_100).at_ms(0), Entry::BreakAt { at_ms: 10_000 }, Entry::Finish { at_ms: 12_000 }];
     entries.extend(sends_after_break.then(|| full_frames(3).at_ms(11_000)));
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }

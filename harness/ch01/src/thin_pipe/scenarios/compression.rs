@@ -3,7 +3,6 @@
 //! The sender packs records into frames of up to `frame_bytes`, and may hold `window_bytes` of unwritten records.
 //! [`Make`] is the content of a record: `Noise` is random, `Telemetry` is JSON, and `Letters` repeats one letter.
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 
@@ -14,7 +13,7 @@ use super::{Burst, KIB, POLICY, SENDER, Schedule};
 /// A schedule with these records, on a link that is slow enough to be the bottleneck.
 fn bulk(draw: &mut Draw, policy: Policy, entries: Vec<Entry>) -> Schedule {
     let bytes_per_ms = draw.random.random_range(16..=32);
-    Plan { setup: Setup { policy, bytes_per_ms, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, bytes_per_ms, ..SENDER }, entries }
 }
 
 /// A policy with a window that has room for several long frames.
@@ -85,7 +84,7 @@ pub fn short_frames(draw: &mut Draw) -> Schedule {
 pub fn long_frame(_: &mut Draw) -> Schedule {
     let policy = Policy { frame_bytes: 256 * KIB, window_bytes: 512 * KIB, ..POLICY };
     let entries = vec![Burst { count: 1, bytes: policy.frame_bytes - LENGTH_BYTES, make: Make::Letters }.at_ms(0)];
-    Plan { setup: Setup { policy, bytes_per_ms: 1, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, bytes_per_ms: 1, ..SENDER }, entries }
 }
 
 /// One frame of noise, and then compressible frames. Finds a sender that stops compressing after one failure.
@@ -111,14 +110,17 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
 /// A lot of data that can't be compressed. Finds a sender that deflates a frame even if that makes it longer.
 pub fn noise(draw: &mut Draw) -> Schedule {
     let bytes = draw.random.random_range(100..=4_000);
-    Plan { setup: SENDER, entries: vec![Burst { count: 16 * KIB / bytes, bytes, make: Make::Noise }.at_ms(0)] }
+    explore::Schedule {
+        setup: SENDER,
+        entries: vec![Burst { count: 16 * KIB / bytes, bytes, make: Make::Noise }.at_ms(0)],
+    }
 }
 
 /// More noise in one frame than a plain block of DEFLATE holds (65,535 bytes). Finds a sender that underestimates the
 /// overhead of DEFLATE.
 pub fn long_noise(_: &mut Draw) -> Schedule {
     let policy = Policy { frame_bytes: 70_000, window_bytes: 256 * KIB, ..POLICY };
-    Plan {
+    explore::Schedule {
         setup: Setup { policy, ..SENDER },
         entries: vec![Burst { count: 1, bytes: 66_000, make: Make::Noise }.at_ms(0)],
     }
@@ -135,5 +137,5 @@ pub fn tiny_contents(_: &mut Draw) -> Schedule {
         bytes,
         make: Make::Letters,
     };
-    Plan { setup: SENDER, entries: (0..=8).map(one).collect() }
+    explore::Schedule { setup: SENDER, entries: (0..=8).map(one).collect() }
 }

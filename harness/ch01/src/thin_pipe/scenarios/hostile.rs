@@ -4,7 +4,6 @@
 //! `draw.index` is the number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that
 //! replay tokens keep naming the same runs. Each scenario spreads its cases over the numbers that it has there.
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -37,7 +36,7 @@ fn forged_in(frame_bytes: usize, draw: &mut Draw, forgery: Forgery) -> Schedule 
     let has_backlog = draw.index % 5 == 4;
     let backlog = if has_backlog { 5 } else { 0 };
     let count = backlog + draw.random.random_range(0..=3);
-    let mut schedule = Plan { setup: one_record_per_frame(frame_bytes), entries: Vec::new() };
+    let mut schedule = explore::Schedule { setup: one_record_per_frame(frame_bytes), entries: Vec::new() };
     if count > 0 {
         // With its length, such a record just fits into the smallest frame.
         schedule.entries.push(Burst { count, bytes: 60, make: Make::Telemetry }.at_ms(0));
@@ -197,7 +196,7 @@ pub fn empty_records(draw: &mut Draw) -> Schedule {
         Burst { count: frame_bytes / LENGTH_BYTES, bytes: 0, make: Make::Telemetry }.at_ms(0),
         Entry::Leaves { after: 10 },
     ];
-    Plan { setup: full_frames(frame_bytes), entries }
+    explore::Schedule { setup: full_frames(frame_bytes), entries }
 }
 
 /// A frame full of empty records, of which the last is cut off. It is so large that a receiver's fixed memory allowance

@@ -11,7 +11,6 @@ pub mod streams;
 
 use std::ops::RangeInclusive;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -19,7 +18,7 @@ use sim::Pick;
 use super::contract::{LENGTH_BYTES, Policy};
 use super::world::schedule::{Entry, Make, Setup, Under};
 
-pub type Schedule = Plan<Setup, Entry>;
+pub type Schedule = explore::Schedule<Setup, Entry>;
 
 const KIB: usize = 1_024;
 const MIB: usize = 1_024 * KIB;

@@ -7,7 +7,6 @@
 //! `draw.index` is the number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that
 //! replay tokens keep naming the same runs.
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -35,7 +34,10 @@ pub(super) fn one_record_per_frame(frame_bytes: usize) -> Setup {
 pub fn large_frames(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(160..=200) * KIB;
     let setup = Setup { bytes_per_ms: FAST_BYTES_PER_MS, buffer_bytes: 16 * KIB, ..full_frames(frame_bytes) };
-    Plan { setup, entries: vec![Burst { count: 2, bytes: frame_bytes - LENGTH_BYTES, make: Make::Grains }.at_ms(0)] }
+    explore::Schedule {
+        setup,
+        entries: vec![Burst { count: 2, bytes: frame_bytes - LENGTH_BYTES, make: Make::Grains }.at_ms(0)],
+    }
 }
 
 /// A large frame arrives byte by byte. Finds a receiver whose memory grows with each read.
@@ -46,7 +48,7 @@ pub fn countless_reads(draw: &mut Draw) -> Schedule {
         Burst { count: 1, bytes: frame_bytes - LENGTH_BYTES, make: Make::Noise }.at_ms(0),
         Entry::ShortReads { bytes: 1 },
     ];
-    Plan { setup: full_frames(frame_bytes), entries }
+    explore::Schedule { setup: full_frames(frame_bytes), entries }
 }
 
 /// A long stream, none of which needs to be kept. The link always has more of it, so a read may end anywhere in a
@@ -58,7 +60,7 @@ pub fn long_stream(draw: &mut Draw) -> Schedule {
     let setup = Setup { bytes_per_ms: FAST_BYTES_PER_MS, buffer_bytes: MIB, ..full_frames(frame_bytes) };
     let entries =
         vec![Burst { count: 480 * KIB / bytes, bytes, make: Make::Noise }.at_ms(0), Entry::SlowReader { every_ms: 5 }];
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// The whole stream fits into the link, but only a little of it fits into memory: its frames are a thousandth of their
@@ -72,14 +74,14 @@ pub fn dense_stream(draw: &mut Draw) -> Schedule {
         Entry::SlowReader { every_ms: 100 },
         Entry::Leaves { after: 3 },
     ];
-    Plan { setup: full_frames(frame_bytes), entries }
+    explore::Schedule { setup: full_frames(frame_bytes), entries }
 }
 
 /// The most records arrive, each in its own frame. Finds a receiver whose memory grows with each frame.
 pub fn countless_frames(_: &mut Draw) -> Schedule {
     // The link is no faster, to limit the reads that a receiver which reads byte by byte makes in one millisecond.
     let setup = Setup { bytes_per_ms: 2_048, ..one_record_per_frame(64) };
-    Plan { setup, entries: vec![Burst { count: MAX_RECORDS, bytes: 0, make: Make::Noise }.at_ms(0)] }
+    explore::Schedule { setup, entries: vec![Burst { count: MAX_RECORDS, bytes: 0, make: Make::Noise }.at_ms(0)] }
 }
 
 /// The caller asks for a record only now and then. The link has room for a little of the stream, or for all of it.
@@ -100,7 +102,7 @@ pub fn slow_reader(draw: &mut Draw) -> Schedule {
         setup.bytes_per_ms = 1_024;
         setup.buffer_bytes = 64 * KIB;
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// An intact stream with the longest bodies that its contents allow. It pauses for more than an hour: before its first
@@ -116,7 +118,7 @@ pub fn unusual(draw: &mut Draw) -> Schedule {
         Entry::Padded,
         Entry::Pause { offset, until_ms: 4_000_000 },
     ];
-    Plan { setup: full_frames(frame_bytes), entries }
+    explore::Schedule { setup: full_frames(frame_bytes), entries }
 }
 
 /// The caller falls behind the link. So a receiver that reads ahead meets damage while its queue is full.
@@ -135,7 +137,7 @@ impl UniformStream {
         let (frames, record_bytes) = draw.case(&[(300, 0), (2, 70_000)]);
         let setup = Setup { bytes_per_ms: 2_048, buffer_bytes: 16 * KIB, ..one_record_per_frame(record_bytes + 64) };
         let entries = vec![Burst { count: frames, bytes: record_bytes, make: Make::Noise }.at_ms(0), LAGGING];
-        UniformStream { schedule: Plan { setup, entries }, frames, record_bytes }
+        UniformStream { schedule: explore::Schedule { setup, entries }, frames, record_bytes }
     }
 
     fn bytes_per_frame(&self) -> usize {
@@ -166,7 +168,7 @@ fn small_stream(draw: &mut Draw) -> Schedule {
         Reads::Late => entries.push(Entry::SlowReader { every_ms: 100 }),
         Reads::Ordinary => {}
     }
-    Plan { setup: Setup { max_records: 3, ..full_frames(SMALL_FRAME_BYTES) }, entries }
+    explore::Schedule { setup: Setup { max_records: 3, ..full_frames(SMALL_FRAME_BYTES) }, entries }
 }
 
 /// A byte changes: each byte of the first frame's header in turn, then any byte near the start of the stream. Finds a
@@ -213,7 +215,7 @@ fn tiny_frames(draw: &Draw, count: usize) -> Schedule {
     let is_lagging = draw.index % 5 >= 3;
     let mut entries = vec![Burst { count, bytes: TINY_RECORD_BYTES, make: Make::Noise }.at_ms(0)];
     entries.extend(is_lagging.then_some(LAGGING));
-    Plan { setup: one_record_per_frame(SMALL_FRAME_BYTES), entries }
+    explore::Schedule { setup: one_record_per_frame(SMALL_FRAME_BYTES), entries }
 }
 
 const TINY_RECORD_BYTES: usize = 3;

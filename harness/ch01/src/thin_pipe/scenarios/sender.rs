@@ -6,7 +6,6 @@
 
 use std::ops::RangeInclusive;
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -41,7 +40,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Records { from_ms, count, every_ms, bytes, make: Make::Noise });
     }
     let policy = Policy { frame_bytes, window_bytes, linger_ms };
-    Plan { setup: Setup { policy, buffer_bytes: frame_bytes, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, buffer_bytes: frame_bytes, ..SENDER }, entries }
 }
 
 /// Tiny records for a hundred times the linger time, in frames that never fill. Finds a sender that writes a little too
@@ -54,7 +53,10 @@ pub fn long_trickle(draw: &mut Draw) -> Schedule {
     // exceeds that.
     let count = 100 * linger_ms as usize;
     let bytes = draw.random.random_range(0..=4);
-    Plan { setup, entries: vec![Entry::Records { from_ms: 0, count, every_ms: 1, bytes, make: Make::Telemetry }] }
+    explore::Schedule {
+        setup,
+        entries: vec![Entry::Records { from_ms: 0, count, every_ms: 1, bytes, make: Make::Telemetry }],
+    }
 }
 
 /// Small records, one after the other, over a link that is mostly idle. They fill frame after frame before any linger
@@ -67,7 +69,7 @@ pub fn steady_trickle(draw: &mut Draw) -> Schedule {
     let make = Make::Telemetry;
     let frequent = Entry::Records { from_ms: 0, count: 400, every_ms: 5, bytes, make };
     let rare = Entry::Records { from_ms: 2_000, count: 200, every_ms: linger_ms / 60, bytes: 0, make };
-    Plan { setup, entries: vec![frequent, rare] }
+    explore::Schedule { setup, entries: vec![frequent, rare] }
 }
 
 /// Nobody reads for a while, and records that have to wait are given up. Small records follow. Finds a sender that
@@ -82,7 +84,7 @@ pub fn trickle_after_a_jam(draw: &mut Draw) -> Schedule {
         Entry::Impatient { after_ms: draw.random.random_range(5..=40), until_ms: stall_ms },
         Entry::Records { from_ms: 2 * stall_ms, count: 200, every_ms: 5, bytes: 20, make: Make::Telemetry },
     ];
-    Plan { setup: Setup { policy, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, ..SENDER }, entries }
 }
 
 /// Records have a quarter of an hour to wait for each other, and a frame has room for all that come in that time. Finds
@@ -94,7 +96,7 @@ pub fn patient_trickle(draw: &mut Draw) -> Schedule {
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, linger_ms };
     let setup = Setup { policy, ..SENDER };
     let every_ms = linger_ms / 40;
-    Plan {
+    explore::Schedule {
         setup,
         entries: vec![Entry::Records { from_ms: 0, count: 120, every_ms, bytes: 2_500, make: Make::Letters }],
     }
@@ -128,7 +130,7 @@ pub fn most_records(draw: &mut Draw) -> Schedule {
 fn all_at_once(frame_bytes: usize, burst: Burst) -> Schedule {
     let policy = Policy { frame_bytes, window_bytes: (4 * frame_bytes).min(MIB), ..POLICY };
     let setup = Setup { policy, bytes_per_ms: FAST_BYTES_PER_MS, buffer_bytes: 64 * KIB, ..SENDER };
-    Plan { setup, entries: vec![burst.at_ms(0)] }
+    explore::Schedule { setup, entries: vec![burst.at_ms(0)] }
 }
 
 /// Small records, over a link that is mostly idle: one every few milliseconds, and between them others that fit into no
@@ -140,7 +142,10 @@ pub fn trickle(draw: &mut Draw) -> Schedule {
     let every_ms = draw.random.random_range(1..=4);
     // The sender is created long before the first record.
     let series_of = |bytes| Entry::Records { from_ms: 10_000, count, every_ms, bytes, make: Make::Telemetry };
-    Plan { setup, entries: vec![series_of(draw.random.random_range(20..=80)), series_of(POLICY.frame_bytes)] }
+    explore::Schedule {
+        setup,
+        entries: vec![series_of(draw.random.random_range(20..=80)), series_of(POLICY.frame_bytes)],
+    }
 }
 
 /// Lone records, and small groups of records that are closer together than the linger time. Or records whose linger
@@ -175,7 +180,7 @@ pub fn lone(draw: &mut Draw) -> Schedule {
         // A record that fits into no frame comes while the first record waits. It must change nothing.
         entries.push(Burst { count: 1, bytes: POLICY.frame_bytes, make: Make::Telemetry }.at_ms(linger_ms * 3 / 4));
     }
-    Plan { setup, entries }
+    explore::Schedule { setup, entries }
 }
 
 /// One record, or a few that are closer together than the linger time.
@@ -223,7 +228,7 @@ pub fn stalls(draw: &mut Draw) -> Schedule {
         entries[0] = Burst { count, bytes, make: Make::Noise }.at_ms(0);
         entries.push(Entry::Records { from_ms: 1, count: 150, every_ms: 0, bytes: tiny, make });
     }
-    Plan { setup: Setup { policy, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, ..SENDER }, entries }
 }
 
 /// Some lone records, then many records. The reader stops when most of a large frame is on the wire, which frees no
@@ -238,7 +243,7 @@ fn half_written(draw: &mut Draw) -> Schedule {
         Entry::Records { from_ms, count: 30, every_ms: 0, bytes, make: Make::Noise },
         Entry::Stall { from_ms, to_ms: from_ms + 1_000 },
     ];
-    Plan { setup: Setup { policy, buffer_bytes: frame_bytes * 3 / 4, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, buffer_bytes: frame_bytes * 3 / 4, ..SENDER }, entries }
 }
 
 /// More than the window holds, while nobody reads. Sometimes a waiting caller gives up again and again before it
@@ -293,7 +298,7 @@ fn stuck_frame(draw: &mut Draw, Sizes { frame_kib, record_bytes }: Sizes) -> Sch
         Entry::Stall { from_ms: 0, to_ms: 1_000 },
     ];
     // The link's buffer is smaller than the first frame, so that write can't return during the stall.
-    Plan { setup: Setup { policy, buffer_bytes: 16, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, buffer_bytes: 16, ..SENDER }, entries }
 }
 
 /// A long trickle through a small window. Finds a sender that leaks a little of its window with each record.
@@ -309,7 +314,7 @@ pub fn long_life(draw: &mut Draw) -> Schedule {
 /// window.
 pub fn largest_window(_: &mut Draw) -> Schedule {
     let policy = Policy { frame_bytes: 512 * KIB, window_bytes: MIB, ..POLICY };
-    Plan {
+    explore::Schedule {
         setup: Setup { policy, ..SENDER },
         entries: vec![Burst { count: 4, bytes: 128 * KIB - LENGTH_BYTES, make: Make::Letters }.at_ms(0)],
     }
@@ -321,11 +326,11 @@ pub fn short(draw: &mut Draw) -> Schedule {
     let is_empty = draw.index % 5 == 4;
     let setup = Setup { bytes_per_ms: draw.random.random_range(2..=16), ..SENDER };
     if is_empty {
-        return Plan { setup, entries: Vec::new() };
+        return explore::Schedule { setup, entries: Vec::new() };
     }
     let bytes = length(draw, 40..=200, POLICY.frame_bytes);
     let count = draw.random.random_range(1..=if bytes > 200 { 3 } else { 30 });
-    Plan { setup, entries: vec![Burst { count, bytes, make: any_content(draw) }.at_ms(0)] }
+    explore::Schedule { setup, entries: vec![Burst { count, bytes, make: any_content(draw) }.at_ms(0)] }
 }
 
 /// How much too long an oversize record is.
@@ -372,5 +377,5 @@ pub fn oversize(draw: &mut Draw) -> Schedule {
         Burst { count: draw.random.random_range(1..=5), bytes: max_bytes + excess_bytes, make }.at_ms(10),
         Burst { count: 1, bytes: max_bytes, make }.at_ms(20),
     ];
-    Plan { setup: Setup { policy, ..SENDER }, entries }
+    explore::Schedule { setup: Setup { policy, ..SENDER }, entries }
 }

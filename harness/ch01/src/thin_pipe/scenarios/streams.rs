@@ -3,7 +3,6 @@
 //! The sender packs records into frames, and may hold `window_bytes` of unwritten records. `Under` says which ends are
 //! under test, and `Make` is the content of a record. A caller *gives up* by dropping the future of `send`.
 
-use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -18,7 +17,7 @@ pub fn many_frames(_: &mut Draw) -> Schedule {
     let frame_bytes = 64;
     let policy = Policy { frame_bytes, window_bytes: MIB, ..POLICY };
     let setup = Setup { under: Under::Sender, policy, bytes_per_ms: FAST_BYTES_PER_MS, buffer_bytes: MIB, ..SETUP };
-    Plan {
+    explore::Schedule {
         setup,
         entries: vec![Burst { count: (1 << 8) + 1, bytes: frame_bytes - LENGTH_BYTES, make: Make::Telemetry }.at_ms(0)],
     }
@@ -35,7 +34,7 @@ pub fn long_stall(draw: &mut Draw) -> Schedule {
         let bytes = draw.random.random_range(0..=max_bytes);
         entries.push(Entry::Records { from_ms, count: 1, every_ms: 0, bytes, make: Make::Noise });
     }
-    Plan { setup: Setup { under: Under::Sender, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { under: Under::Sender, ..SETUP }, entries }
 }
 
 /// For more than an hour there is nothing to send. Finds a sender or receiver that takes the silence for the end of the
@@ -50,7 +49,7 @@ pub fn long_silence(draw: &mut Draw) -> Schedule {
     };
     // The silences are just over a minute, and over an hour: two likely values for a timeout.
     let entries = vec![burst_at_ms(0), burst_at_ms(61_000), burst_at_ms(4_000_000)];
-    Plan { setup: SETUP, entries }
+    explore::Schedule { setup: SETUP, entries }
 }
 
 /// Records whose length does not fit into two bytes. The first hardly compresses, the last to almost nothing. Finds
@@ -62,7 +61,7 @@ pub fn long_records(draw: &mut Draw) -> Schedule {
     let bytes = draw.random.random_range(68..=80) * KIB;
     let hardly_compressible = Burst { count: 1, bytes, make: Make::Grains };
     let longest = Burst { count: 1, bytes: policy.frame_bytes - LENGTH_BYTES, make: Make::Letters };
-    Plan { setup, entries: vec![hardly_compressible.at_ms(0), longest.at_ms(1)] }
+    explore::Schedule { setup, entries: vec![hardly_compressible.at_ms(0), longest.at_ms(1)] }
 }
 
 /// A caller that does not wait long for room, while each frame is slow on the wire. Records have several sizes, so
@@ -82,7 +81,7 @@ pub fn impatient(draw: &mut Draw) -> Schedule {
     entries.push(Entry::Records { from_ms: until_ms, count: 3, every_ms: 0, bytes, make: Make::Noise });
     entries.push(Entry::Impatient { after_ms: draw.random.random_range(5..=60), until_ms });
     let policy = Policy { window_bytes: 2 * POLICY.frame_bytes, ..POLICY };
-    Plan { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { under: Under::Sender, policy, ..SETUP }, entries }
 }
 
 /// The link is slow, and a caller gives up hundreds of times, on smaller and smaller records. Finds a sender that leaks
@@ -99,7 +98,7 @@ pub fn given_up_often(draw: &mut Draw) -> Schedule {
         Entry::Impatient { after_ms: draw.random.random_range(5..=8), until_ms },
     ];
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
-    Plan { setup: Setup { under: Under::Sender, policy, bytes_per_ms: 2, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { under: Under::Sender, policy, bytes_per_ms: 2, ..SETUP }, entries }
 }
 
 /// The last caller gives up while nobody reads. A frame that was opened for its record stays empty forever. Finds a
@@ -114,7 +113,7 @@ pub fn given_up_at_last(draw: &mut Draw) -> Schedule {
         Entry::Impatient { after_ms: draw.random.random_range(5..=40), until_ms: stall_ms },
     ];
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
-    Plan { setup: Setup { under: Under::Sender, policy, buffer_bytes: 16, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { under: Under::Sender, policy, buffer_bytes: 16, ..SETUP }, entries }
 }
 
 /// Records of all sizes, with pauses or all at once. A few streams have no records. Finds mistakes in the format, lost
@@ -154,5 +153,5 @@ pub fn intact(draw: &mut Draw, under: Under) -> Schedule {
         entries.push(Entry::AfterTheEnd);
     }
     let max_records = draw.random.random_range(1..=8);
-    Plan { setup: Setup { under, policy, max_records, ..SETUP }, entries }
+    explore::Schedule { setup: Setup { under, policy, max_records, ..SETUP }, entries }
 }

@@ -20,7 +20,7 @@ mod sending;
 
 use std::sync::{Arc, OnceLock};
 
-use explore::{Lowered, Plan, Quantity};
+use explore::{Lowered, Quantity, Schedule};
 use harness::async_run::{AsyncRun, Played, play};
 use harness::exercise::World;
 use harness::remote_runtime::MemoryWatch;
@@ -52,9 +52,9 @@ const LIMIT_MS: u64 = 10_000_000;
 impl World for Pipe {
     type Setup = Setup;
     type Entry = Entry;
-    type Seen = History;
+    type History = History;
 
-    fn play(&self, seed: Seed, schedule: &Plan<Setup, Entry>) -> Played<History> {
+    fn play(&self, seed: Seed, schedule: &Schedule<Setup, Entry>) -> Played<History> {
         let schedule = schedule.clone();
         play(seed, LIMIT_MS, Trace::new(["sender", "receiver"]), |async_run| {
             run_schedule(self.ends, seed, schedule, async_run)
@@ -62,7 +62,7 @@ impl World for Pipe {
     }
 
     /// Shrinks a failing schedule by lowering the number of records in one entry.
-    fn lowered(&self, schedule: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
+    fn lowered(&self, schedule: &Schedule<Setup, Entry>, number: Lowered) -> Option<Schedule<Setup, Entry>> {
         // In a shorter stream, damage hits other bytes, and the end may come long after the last record. A right
         // receiver could then wait for longer than its caller does.
         let needs_all = |entry: &Entry| match entry {
@@ -89,7 +89,7 @@ impl World for Pipe {
 }
 
 /// Drives both ends of the link until the stream is over.
-async fn run_schedule(ends: Ends, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
+async fn run_schedule(ends: Ends, seed: Seed, schedule: Schedule<Setup, Entry>, async_run: AsyncRun) -> History {
     let link = Link::new(&async_run, &schedule.setup, &schedule.entries);
     let records = content::records(seed, &schedule.entries);
     let mut history = History::new(&schedule.setup, &schedule.entries);

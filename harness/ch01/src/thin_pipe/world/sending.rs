@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use explore::Plan;
+use explore::Schedule;
 use harness::async_run::{AsyncRun, sleep, timeout};
 use rand::RngExt;
 use sim::{EventId, Seed, Tone};
@@ -42,7 +42,7 @@ pub struct SendingEnd {
 }
 
 impl SendingEnd {
-    pub fn new(async_run: &AsyncRun, link: &Arc<Link>, schedule: &Plan<Setup, Entry>) -> Self {
+    pub fn new(async_run: &AsyncRun, link: &Arc<Link>, schedule: &Schedule<Setup, Entry>) -> Self {
         let mut end = SendingEnd {
             async_run: async_run.clone(),
             link: link.clone(),
@@ -136,7 +136,7 @@ impl SendingEnd {
     pub fn stream(
         &self,
         seed: Seed,
-        schedule: &Plan<Setup, Entry>,
+        schedule: &Schedule<Setup, Entry>,
         records: &[(u64, Vec<u8>)],
     ) -> (Vec<Vec<u8>>, Option<usize>) {
         let records: Vec<Vec<u8>> = records.iter().map(|(_, record)| record.clone()).collect();

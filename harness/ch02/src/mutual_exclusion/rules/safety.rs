@@ -50,8 +50,8 @@ impl Monitor<Locking> for Exclusion {
             }
             (Some(Phase::Idle), _) => drop(self.phases.remove(&node)),
             (Some(phase), _) => drop(self.phases.insert(node, phase)),
-            (None, Fact::Asked(Request::Enter | Request::Leave)) => self.is_void = true,
-            (None, Fact::Told(Answer::Entered)) => {
+            (None, Fact::Request(Request::Enter | Request::Leave)) => self.is_void = true,
+            (None, Fact::Output(Answer::Entered)) => {
                 let why = if self.phase(node) == Phase::Inside { "was already inside" } else { "was not waiting" };
                 let happened = format!("{node} output `Entered` although it {why}");
                 let (expected, actual) = ("one `Entered` for each `Enter`", "an `Entered` without a request");
@@ -68,7 +68,7 @@ impl Monitor<Locking> for Exclusion {
         search_requests()
             .get(index)
             .copied()
-            .is_some_and(|(node, request)| self.phase(node).after(&Fact::Asked(request)).is_some())
+            .is_some_and(|(node, request)| self.phase(node).after(&Fact::Request(request)).is_some())
     }
 
     /// Says who was inside, and since when.
@@ -78,7 +78,7 @@ impl Monitor<Locking> for Exclusion {
         earlier.iter().for_each(|observed| drop(before.see(observed.node, observed.fact)));
         let node = last.node;
         let at_ms = last.at_us / 1_000;
-        match earlier.iter().rfind(|observed| matches!(observed.fact, Fact::Told(Answer::Entered))) {
+        match earlier.iter().rfind(|observed| matches!(observed.fact, Fact::Output(Answer::Entered))) {
             Some(entry) if before.phase(node) == Phase::Waiting => {
                 let other = entry.node;
                 let since_ms = entry.at_us / 1_000;
@@ -86,7 +86,7 @@ impl Monitor<Locking> for Exclusion {
                     format!("{node} entered at {at_ms} ms, while {other} had been inside since {since_ms} ms");
                 let asked = earlier
                     .iter()
-                    .rfind(|observed| observed.node == node && matches!(observed.fact, Fact::Asked(Request::Enter)));
+                    .rfind(|observed| observed.node == node && matches!(observed.fact, Fact::Request(Request::Enter)));
                 let asked = asked.expect("a node that waits was asked");
                 let actual =
                     format!("{other} and {node} are both inside; {node} was asked at {} ms", asked.at_us / 1_000);
@@ -154,11 +154,11 @@ pub fn lock_requests(history: &History) -> Vec<LockRequest<'_>> {
     let mut waiting = BTreeMap::new();
     for (index, observed) in history.facts.iter().enumerate() {
         match observed.fact {
-            Fact::Asked(Request::Enter) => {
+            Fact::Request(Request::Enter) => {
                 waiting.insert(observed.node, requests.len());
                 requests.push(LockRequest { asked: observed, entered: None });
             }
-            Fact::Told(Answer::Entered) => {
+            Fact::Output(Answer::Entered) => {
                 if let Some(request) = waiting.remove(&observed.node) {
                     requests[request].entered = Some((index, observed));
                 }
@@ -174,8 +174,8 @@ pub fn no_greeting_is_invented(history: &History) -> Verdict {
     let mut receivers = BTreeMap::new();
     for observed in &history.facts {
         match observed.fact {
-            Fact::Asked(Request::Greet(number, to)) => drop(receivers.insert(number, to)),
-            Fact::Told(Answer::Greeted(number)) if receivers.get(&number) != Some(&observed.node) => {
+            Fact::Request(Request::Greet(number, to)) => drop(receivers.insert(number, to)),
+            Fact::Output(Answer::Greeted(number)) if receivers.get(&number) != Some(&observed.node) => {
                 let node = observed.node;
                 let at_ms = observed.at_ms();
                 return Err(Violation::of(
@@ -210,13 +210,13 @@ pub fn known_requests_go_first(history: &History, evidence: &mut Evidence) -> Ve
         let known = &mut known[observed.node.index()];
         known.retain(|request, _| requests[*request].is_open_at(index));
         match observed.fact {
-            Fact::Asked(Request::Greet(number, _)) => drop(carried.insert(number, known.clone())),
-            Fact::Told(Answer::Greeted(number)) => {
+            Fact::Request(Request::Greet(number, _)) => drop(carried.insert(number, known.clone())),
+            Fact::Output(Answer::Greeted(number)) => {
                 for request in carried.get(&number).into_iter().flat_map(Known::keys) {
                     known.entry(*request).or_insert(observed);
                 }
             }
-            Fact::Asked(Request::Enter) => {
+            Fact::Request(Request::Enter) => {
                 if let Some((entered, entry)) = requests[next].entered {
                     evidence.count_many(HEARD, known.len() as u64);
                     if let Some((first, greeting)) =

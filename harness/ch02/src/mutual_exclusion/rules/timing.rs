@@ -219,7 +219,7 @@ pub fn idle_nodes_are_silent(history: &History) -> Verdict {
         while let Some(observed) = facts.next_if(|observed| observed.at_us <= sends.at_us) {
             let phase = &mut phases[observed.node.index()];
             *phase = phase.after(&observed.fact).unwrap_or(*phase);
-            busy_us = if matches!(observed.fact, Fact::Asked(_)) { observed.at_us } else { busy_us };
+            busy_us = if matches!(observed.fact, Fact::Request(_)) { observed.at_us } else { busy_us };
         }
         let is_late = sends.at_us > busy_us.max(stable_us) + 1_000 * SILENCE_MS;
         if is_late && phases.iter().all(|phase| *phase == Phase::Idle) {

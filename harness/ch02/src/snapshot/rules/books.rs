@@ -272,7 +272,7 @@ impl Books {
         let in_report = |node| books.flaw_of_report(node, snapshot).map(|(transfer, _)| transfer);
         match (violation.promise?, last.fact) {
             (CONSISTENT, _) => books.received_but_not_sent(last.node, snapshot),
-            (IN_TRANSIT, Fact::Told(Observed::Answer(Answer::Reported(_)))) => in_report(last.node),
+            (IN_TRANSIT, Fact::Output(Observed::Answer(Answer::Reported(_)))) => in_report(last.node),
             // A cut can make the earlier report of any node wrong.
             (IN_TRANSIT, _) => (0..nodes).map(NodeId::new).find_map(in_report),
             _ => None,
@@ -287,28 +287,30 @@ impl Books {
 impl Monitor<Banking> for Books {
     fn see(&mut self, node: NodeId, fact: &Fact<Banking>) -> Verdict {
         match fact {
-            Fact::Asked(Request::Pay(transfer)) => {
+            Fact::Request(Request::Pay(transfer)) => {
                 self.payments.insert(transfer.id, Payment { transfer: *transfer, sent: None, received: None });
                 Ok(())
             }
-            Fact::Asked(Request::Snapshot(snapshot)) => {
+            Fact::Request(Request::Snapshot(snapshot)) => {
                 self.snapshots.entry(*snapshot).or_insert_with(|| vec![None; self.states.len()]);
                 Ok(())
             }
-            Fact::Told(Observed::Answer(Answer::Sent(id))) => self.apply_transfer(node, *id, Side::Sender),
-            Fact::Told(Observed::Answer(Answer::Received(id))) => self.apply_transfer(node, *id, Side::Receiver),
-            Fact::Told(Observed::Answer(Answer::Recorded(snapshot))) => self.record(node, *snapshot),
-            Fact::Told(Observed::Answer(Answer::Reported(report))) => self.report(node, report),
-            Fact::Told(Observed::NoMessage(id)) => self.transfer_is_delayed(
+            Fact::Output(Observed::Answer(Answer::Sent(id))) => self.apply_transfer(node, *id, Side::Sender),
+            Fact::Output(Observed::Answer(Answer::Received(id))) => self.apply_transfer(node, *id, Side::Receiver),
+            Fact::Output(Observed::Answer(Answer::Recorded(snapshot))) => self.record(node, *snapshot),
+            Fact::Output(Observed::Answer(Answer::Reported(report))) => self.report(node, report),
+            Fact::Output(Observed::NoMessage(id)) => self.transfer_is_delayed(
                 format!("{node} handled the request for transfer {id}, but sent no message to the receiver"),
                 "a message before the request's handler ends",
             ),
-            Fact::Told(Observed::NotSent(id)) => self.transfer_is_delayed(
+            Fact::Output(Observed::NotSent(id)) => self.transfer_is_delayed(
                 format!("{node} handled the request for transfer {id}, but did not output `Sent({id})`"),
                 "`Sent` before the request's handler ends",
             ),
             // The contract asks for `Received` by the end of this handler, so an earlier handler may have output it.
-            Fact::Told(Observed::Handled(id)) if self.payments.get(id).is_some_and(|paid| paid.received.is_none()) => {
+            Fact::Output(Observed::Handled(id))
+                if self.payments.get(id).is_some_and(|paid| paid.received.is_none()) =>
+            {
                 self.transfer_is_delayed(
                     format!("{node} handled the message of transfer {id}, but did not output `Received({id})`"),
                     "`Received` before the message's handler ends",
@@ -323,10 +325,10 @@ impl Monitor<Banking> for Books {
     fn explain(violation: Violation, history: &[Seen<'_, Banking>]) -> Violation {
         let Some((last, earlier)) = history.split_last() else { return violation };
         let snapshot = match last.fact {
-            Fact::Told(Observed::Answer(Answer::Recorded(snapshot) | Answer::Reported(Report { snapshot, .. }))) => {
+            Fact::Output(Observed::Answer(Answer::Recorded(snapshot) | Answer::Reported(Report { snapshot, .. }))) => {
                 snapshot
             }
-            Fact::Told(
+            Fact::Output(
                 Observed::Answer(Answer::Sent(id) | Answer::Received(id))
                 | Observed::NoMessage(id)
                 | Observed::NotSent(id)
@@ -337,17 +339,17 @@ impl Monitor<Banking> for Books {
         let was_requested = |transfer: &Transfer| {
             earlier
                 .iter()
-                .any(|observed| matches!(observed.fact, Fact::Asked(Request::Pay(asked)) if asked == transfer))
+                .any(|observed| matches!(observed.fact, Fact::Request(Request::Pay(asked)) if asked == transfer))
         };
         let named = Books::transfer_at_fault(&violation, history, *snapshot).filter(was_requested);
         let is_needed = |observed: &&Seen<'_, Banking>| match observed.fact {
-            Fact::Told(Observed::Answer(Answer::Sent(id) | Answer::Received(id))) => {
+            Fact::Output(Observed::Answer(Answer::Sent(id) | Answer::Received(id))) => {
                 named.is_some_and(|it| it.id == *id)
             }
-            Fact::Told(Observed::Answer(Answer::Recorded(id))) if id == snapshot => {
+            Fact::Output(Observed::Answer(Answer::Recorded(id))) if id == snapshot => {
                 observed.node == last.node || named.is_some_and(|it| [it.from, it.to].contains(&observed.node))
             }
-            Fact::Told(Observed::Answer(Answer::Reported(report))) if report.snapshot == *snapshot => {
+            Fact::Output(Observed::Answer(Answer::Reported(report))) if report.snapshot == *snapshot => {
                 observed.node == last.node || named.is_some_and(|it| it.to == observed.node)
             }
             _ => false,
@@ -359,8 +361,8 @@ impl Monitor<Banking> for Books {
 /// The violation, with the request for a transfer and the earlier outputs about it.
 fn with_transfer(violation: Violation, transfer: TransferId, earlier: &[Seen<'_, Banking>]) -> Violation {
     earlier.iter().fold(violation, |violation, observed| match observed.fact {
-        Fact::Asked(Request::Pay(Transfer { id, .. }))
-        | Fact::Told(Observed::Answer(Answer::Sent(id) | Answer::Received(id)))
+        Fact::Request(Request::Pay(Transfer { id, .. }))
+        | Fact::Output(Observed::Answer(Answer::Sent(id) | Answer::Received(id)))
             if *id == transfer =>
         {
             violation.because(observed.event)

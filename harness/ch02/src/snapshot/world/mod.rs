@@ -5,7 +5,7 @@ pub mod links;
 
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::{self, Stages};
 use sim::Protocol;
 
@@ -34,8 +34,7 @@ impl Workload for Banking {
 
     // Delays add up on a link, so the stable period may begin long after the end of each single fault. Shrinking must
     // therefore not move it.
-    const FAULTS_MAY_END_SOONER: bool = false;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
 
     /// The ids that may be replaced by smaller ones when a failing run is shrunk.
     fn values(request: &mut Request) -> Vec<&mut u64> {

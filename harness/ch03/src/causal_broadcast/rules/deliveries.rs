@@ -101,7 +101,7 @@ impl Monitor<Broadcasting> for Deliveries {
             earlier.iter().rfind(|(observed, earlier_meaning)| match (meaning, earlier_meaning) {
                 (Meaning::Delivery(id), Meaning::Request(requested)) => id == requested,
                 (Meaning::Unrequested(delivery), _) => {
-                    observed.node == last.node && matches!(observed.fact, Fact::Told(it) if it == delivery)
+                    observed.node == last.node && matches!(observed.fact, Fact::Output(it) if it == delivery)
                 }
                 _ => false,
             });
@@ -119,7 +119,7 @@ impl Monitor<Broadcasting> for Deliveries {
             }
             Meaning::Unrequested(Delivered { origin, value }) => {
                 let is_its_request = |it: &Seen<'_, Broadcasting>| {
-                    it.node == *origin && matches!(it.fact, Fact::Asked(Broadcast(asked)) if asked == value)
+                    it.node == *origin && matches!(it.fact, Fact::Request(Broadcast(asked)) if asked == value)
                 };
                 (None, earlier.iter().rfind(|(observed, _)| is_its_request(observed)))
             }
@@ -144,10 +144,10 @@ pub struct AtOnce {
 impl Monitor<Broadcasting> for AtOnce {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
         match (self.due, fact) {
-            (None, Fact::Asked(Broadcast(value))) => self.due = Some(Delivered { origin: node, value: *value }),
+            (None, Fact::Request(Broadcast(value))) => self.due = Some(Delivered { origin: node, value: *value }),
             (None, _) => {}
             // The handler may deliver other messages first. Any other fact shows that it has ended.
-            (Some(due), Fact::Told(delivery)) if node == due.origin => self.due = (*delivery != due).then_some(due),
+            (Some(due), Fact::Output(delivery)) if node == due.origin => self.due = (*delivery != due).then_some(due),
             (Some(Delivered { origin, value }), _) => {
                 return Err(Violation::of(
                     AT_ONCE,
@@ -163,7 +163,7 @@ impl Monitor<Broadcasting> for AtOnce {
 
     /// Marks the request whose handler has delivered nothing. The fact that shows this may be of any node.
     fn explain(violation: Violation, facts: &[Seen<'_, Broadcasting>]) -> Violation {
-        let requested = facts.iter().rev().skip(1).find(|observed| matches!(observed.fact, Fact::Asked(_)));
+        let requested = facts.iter().rev().skip(1).find(|observed| matches!(observed.fact, Fact::Request(_)));
         requested.into_iter().fold(violation, |violation, requested| violation.at(requested.event))
     }
 }

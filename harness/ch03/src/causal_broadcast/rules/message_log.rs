@@ -63,13 +63,13 @@ impl MessageLog {
     /// Takes note of a fact, and returns what it means.
     pub fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Meaning {
         match fact {
-            Fact::Asked(Broadcast(value)) => {
+            Fact::Request(Broadcast(value)) => {
                 let id = MessageId { origin: node, index: self.of(node).len() };
                 let message = Message { value: *value, causes: self.causes_now(id) };
                 self.messages.entry(node).or_default().push(message);
                 Meaning::Request(id)
             }
-            Fact::Told(delivery) => {
+            Fact::Output(delivery) => {
                 self.deliver(node, *delivery).map_or(Meaning::Unrequested(*delivery), Meaning::Delivery)
             }
             _ => Meaning::Nothing,

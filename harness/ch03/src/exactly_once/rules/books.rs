@@ -4,7 +4,7 @@
 //! there, and one that was answered but never took effect leaves too little. The checks never look at a message.
 //!
 //! [`Books`] is a monitor: a state machine that judges recorded runs and exhaustive searches alike. It sees each
-//! request (`Fact::Asked`), answer (`Fact::Told`), crash, and change of the server's balances (`Fact::Shows`).
+//! request (`Fact::Request`), answer (`Fact::Output`), crash, and change of the server's balances (`Fact::Shows`).
 //!
 //! `Either::Second` wraps the requests and answers of clients. A *tag* tells the open requests of one client apart.
 
@@ -160,7 +160,7 @@ impl Monitor<Bank> for Books {
         let ends_with_a_stray = mistake.as_ref().is_some_and(|mistake| mistake.kind == STRAY);
         // If an answer reveals a wrong balance, the violation also speaks of the server.
         if mistake.as_ref().is_some_and(|mistake| mistake.kind & SUM != 0)
-            && let [earlier @ .., Seen { fact: Fact::Told(_), .. }] = facts
+            && let [earlier @ .., Seen { fact: Fact::Output(_), .. }] = facts
             && let Some(shown) = earlier.iter().rfind(|observed| matches!(observed.fact, Fact::Shows(Some(_))))
         {
             violation = violation.because(shown.event);
@@ -175,16 +175,16 @@ impl Monitor<Bank> for Books {
         let mut uses = BTreeMap::<_, (&Seen<'_, Bank>, bool)>::new();
         for (index, observed) in facts.iter().enumerate() {
             match *observed.fact {
-                Fact::Asked(Either::Second(Request { tag, .. })) => {
+                Fact::Request(Either::Second(Request { tag, .. })) => {
                     let nth = *counts.entry(observed.node).and_modify(|nth| *nth += 1).or_insert(1);
                     let is_named = named.contains(&DepositId { client: observed.node, nth });
                     uses.insert((observed.node, tag), (observed, is_named));
                     violation = if is_named { violation.because(observed.event) } else { violation };
                 }
-                Fact::Told(Either::Second(Answer { tag, .. })) => {
+                Fact::Output(Either::Second(Answer { tag, .. })) => {
                     let is_stray = ends_with_a_stray && index + 1 == facts.len();
                     violation = match uses.insert((observed.node, tag), (observed, false)) {
-                        Some((Seen { fact: Fact::Told(_), event, .. }, _)) if is_stray => {
+                        Some((Seen { fact: Fact::Output(_), event, .. }, _)) if is_stray => {
                             Violation { promise: Some(ONE_ANSWER), ..violation }.because(*event)
                         }
                         Some((request, _)) if is_stray => violation.because(request.event),
@@ -229,7 +229,7 @@ impl Books {
     fn record(&mut self, node: NodeId, fact: &Fact<Bank>) -> Result<(), Box<Mistake>> {
         let mut accounts = self.accounts.iter_mut();
         match fact {
-            Fact::Asked(Either::Second(Request { tag, deposit })) => {
+            Fact::Request(Either::Second(Request { tag, deposit })) => {
                 let all = accounts.into_slice();
                 let earlier =
                     all.iter().flat_map(|state| state.answered.iter().map(|(_, entry)| entry).chain(&state.unanswered));
@@ -239,7 +239,7 @@ impl Books {
                 let state = all.iter_mut().find(|state| state.account == deposit.account);
                 state.into_iter().for_each(|state| state.unanswered.push(request.clone()));
             }
-            Fact::Told(Either::Second(Answer { tag, receipt })) => {
+            Fact::Output(Either::Second(Answer { tag, receipt })) => {
                 let is_meant = |entry: &RequestedDeposit| entry.client == node && entry.tag == Some(*tag);
                 if let Some((index, state)) =
                     accounts.find_map(|state| Some((state.unanswered.iter().position(is_meant)?, state)))
@@ -404,11 +404,11 @@ mod tests {
     }
 
     fn request(tag: u8, amount: u64) -> (NodeId, Fact<Bank>) {
-        (client(), Fact::Asked(Either::Second(Request { tag, deposit: Deposit { account: Account(1), amount } })))
+        (client(), Fact::Request(Either::Second(Request { tag, deposit: Deposit { account: Account(1), amount } })))
     }
 
     fn answer(tag: u8, balance: u64) -> (NodeId, Fact<Bank>) {
-        (client(), Fact::Told(Either::Second(Answer { tag, receipt: Receipt { balance } })))
+        (client(), Fact::Output(Either::Second(Answer { tag, receipt: Receipt { balance } })))
     }
 
     fn balance(balance: u64) -> (NodeId, Fact<Bank>) {

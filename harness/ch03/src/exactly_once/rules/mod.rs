@@ -1,6 +1,6 @@
 //! The rules that judge a recorded run: balances and answers agree, answers come in time, and little is stored or sent.
 //!
-//! In a history, `Fact::Asked` is a request and `Fact::Told` an answer. Those of clients are wrapped in
+//! In a history, `Fact::Request` is a request and `Fact::Output` an answer. Those of clients are wrapped in
 //! `Either::Second`. `MISTAKES` is the set of bookkeeping mistakes that a rule reports, as bits from [`books`].
 //! `Evidence` counts the situations that a run has reached, so that no check passes without testing anything.
 
@@ -55,7 +55,7 @@ fn retries_after_a_crash(history: &History) -> bool {
     let sent_again = |(index, requested, request): (usize, &TimedFact<Bank>, &Either<_, Request>)| {
         let Either::Second(Request { tag, .. }) = request else { return None };
         let end = history.end_of(index, |output| matches!(output, Either::Second(answer) if answer.tag == *tag));
-        let answer = end.filter(|end| matches!(end.fact, Fact::Told(_)))?;
+        let answer = end.filter(|end| matches!(end.fact, Fact::Output(_)))?;
         let mut meanwhile = history.facts[index..].iter().take_while(|observed| observed.at_us < answer.at_us);
         let crash =
             meanwhile.find(|observed| observed.node != requested.node && matches!(observed.fact, Fact::Crashed))?;
@@ -81,7 +81,7 @@ pub fn in_time<const MISTAKES: u8>(history: &History, evidence: &mut Evidence) -
         let due_ms = start_ms + within_ms;
         let end = history.end_of(index, |output| matches!(output, Either::Second(answer) if answer.tag == *tag));
         if end.map_or(history.run.end_ms, |end| end.at_ms()) > due_ms {
-            let late = end.filter(|end| matches!(end.fact, Fact::Told(_)));
+            let late = end.filter(|end| matches!(end.fact, Fact::Output(_)));
             let start = if start_ms > request_ms { "the faults ended" } else { "the request" };
             let why = if is_fault_free { ", because nothing had failed" } else { "" };
             let title = match late {

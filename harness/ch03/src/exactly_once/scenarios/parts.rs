@@ -89,7 +89,7 @@ pub fn first_client() -> NodeId {
 
 /// Random faults of these kinds. Only the server may crash.
 pub fn random_faults(draw: &mut Draw, clients: usize, kinds: &[Kind]) -> Vec<Fault> {
-    Swarm { mortal: vec![server()], ..Swarm::of(clients + 1, kinds, FAULTS_MS) }.draw(&mut draw.random)
+    Swarm { may_crash: vec![server()], ..Swarm::of(clients + 1, kinds, FAULTS_MS) }.draw(&mut draw.random)
 }
 
 /// One client is asked for some deposits, at once and later, under the given `faults` and random faults of these kinds.

@@ -1,6 +1,6 @@
 //! The rules about deliveries, as monitors: state machines that judge both recorded runs and exhaustive searches.
 //!
-//! `see` gets each request (`Fact::Asked`), output (`Fact::Told`) and crash. `settled` checks at the end that nothing
+//! `see` gets each request (`Fact::Request`), output (`Fact::Output`) and crash. `settled` checks at the end that nothing
 //! is outstanding, and `explain` adds details to a violation.
 //!
 //! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
@@ -86,11 +86,11 @@ impl Monitor<Gossiping> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Gossiping>) -> Verdict {
         let delivered = self.delivered.entry(node).or_default();
         match fact {
-            Fact::Told(answer) => return self.check_answer(node, answer),
-            Fact::Asked(Request::Broadcast(value)) => {
+            Fact::Output(answer) => return self.check_answer(node, answer),
+            Fact::Request(Request::Broadcast(value)) => {
                 self.handed_in.insert(*value, Some(node));
             }
-            Fact::Asked(Request::Read) => {
+            Fact::Request(Request::Read) => {
                 let open = self.handed_in.iter().filter(|(_, origin)| **origin == Some(node));
                 self.open_reads.entry(node).or_default().push_back(open.map(|(value, _)| *value).collect());
             }
@@ -119,17 +119,17 @@ impl Monitor<Gossiping> for Once {
     fn explain(violation: Violation, facts: &[Seen<'_, Gossiping>]) -> Violation {
         let mut rule = Once::default();
         let wrong = facts.iter().position(|observed| rule.see(observed.node, observed.fact).is_err());
-        let Some([earlier @ .., last @ Seen { fact: Fact::Told(answer), .. }]) = wrong.map(|index| &facts[..=index])
+        let Some([earlier @ .., last @ Seen { fact: Fact::Output(answer), .. }]) = wrong.map(|index| &facts[..=index])
         else {
             return violation;
         };
         let own = earlier.iter().rev().filter(|observed| observed.node == last.node);
         let since_boot = own.take_while(|observed| !matches!(observed.fact, Fact::Crashed));
         let contradicted = since_boot.filter_map(|observed| match (observed.fact, answer) {
-            (Fact::Told(Answer::Delivered(value)), Answer::Delivered(again)) if value == again => {
+            (Fact::Output(Answer::Delivered(value)), Answer::Delivered(again)) if value == again => {
                 Some((value, observed))
             }
-            (Fact::Told(Answer::Delivered(value)), Answer::Values(all)) if !all.contains(value) => {
+            (Fact::Output(Answer::Delivered(value)), Answer::Values(all)) if !all.contains(value) => {
                 Some((value, observed))
             }
             _ => None,
@@ -192,12 +192,12 @@ impl Everywhere {
 impl Monitor<Gossiping> for Everywhere {
     fn see(&mut self, node: NodeId, fact: &Fact<Gossiping>) -> Verdict {
         match fact {
-            Fact::Asked(Request::Broadcast(value)) => drop(self.handed_in.insert(*value, Some(node))),
-            Fact::Told(Answer::Delivered(value)) => {
+            Fact::Request(Request::Broadcast(value)) => drop(self.handed_in.insert(*value, Some(node))),
+            Fact::Output(Answer::Delivered(value)) => {
                 self.handed_in.entry(*value).and_modify(|origin| *origin = origin.filter(|origin| *origin != node));
                 self.has.entry(node).and_modify(|has| has.extend([*value]));
             }
-            Fact::Told(Answer::Values(values)) => drop(self.has.insert(node, values.clone())),
+            Fact::Output(Answer::Values(values)) => drop(self.has.insert(node, values.clone())),
             Fact::Crashed => {
                 self.handed_in.retain(|_, origin| *origin != Some(node));
                 self.has.remove(&node);
@@ -226,8 +226,9 @@ impl Monitor<Gossiping> for Everywhere {
         let Some((node, value, _)) = rule.first_missing(&BTreeSet::new()) else { return violation };
         let title = titles::about_crashes(facts.iter().map(|observed| (observed.node, observed.fact)), node, value);
         let violation = Violation { promise: title.or(violation.promise), ..violation };
-        let request =
-            facts.iter().find(|observed| matches!(observed.fact, Fact::Asked(Request::Broadcast(it)) if *it == value));
+        let request = facts
+            .iter()
+            .find(|observed| matches!(observed.fact, Fact::Request(Request::Broadcast(it)) if *it == value));
         let Some(request) = request else { return violation };
         Origin { node: request.node, at_ms: request.at_us / 1_000, event: request.event }.add_to(violation, value)
     }
@@ -310,8 +311,8 @@ mod tests {
     fn two_reads_that_wait_for_a_paused_node_get_two_answers_and_no_third() {
         let mut rule = Once::default();
         let node = NodeId::new(0);
-        let read = Fact::Asked(Request::Read);
-        let answer = Fact::Told(Answer::Values(BTreeSet::new()));
+        let read = Fact::Request(Request::Read);
+        let answer = Fact::Output(Answer::Values(BTreeSet::new()));
         assert!([&read, &read, &answer].iter().all(|fact| rule.see(node, fact).is_ok()) && rule.settled().is_err());
         assert!(rule.see(node, &answer).is_ok() && rule.settled().is_ok());
         assert!(rule.see(node, &answer).is_err());

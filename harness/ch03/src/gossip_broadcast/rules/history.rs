@@ -1,6 +1,6 @@
 //! Queries on a recorded run that several rules share.
 //!
-//! A rule reads the history of a run, in which `Fact::Asked` is a request and `Fact::Told` is an output. `Evidence`
+//! A rule reads the history of a run, in which `Fact::Request` is a request and `Fact::Output` is an output. `Evidence`
 //! counts the situations that a check has reached.
 //!
 //! The term *hand in* is defined in `gossip_broadcast/mod.rs`.

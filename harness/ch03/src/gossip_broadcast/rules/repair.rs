@@ -1,6 +1,6 @@
 //! The rule that every node has every value within `REPAIR_MS` after the last fault.
 //!
-//! A rule reads the history of a run, in which `Fact::Asked` is a request and `Fact::Told` is an output. `Evidence`
+//! A rule reads the history of a run, in which `Fact::Request` is a request and `Fact::Output` is an output. `Evidence`
 //! counts the situations that a check has reached.
 //!
 //! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
@@ -28,7 +28,7 @@ pub const CLOSE_CALL: &str = "a value is still spreading when two thirds of the 
 pub fn repaired(history: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(history, evidence);
     let late = history.since(last_fault_ms(history) + 2 * REPAIR_MS / 3);
-    evidence.count_many(CLOSE_CALL, late.iter().any(|it| matches!(it.fact, Fact::Told(Answer::Delivered(_)))).into());
+    evidence.count_many(CLOSE_CALL, late.iter().any(|it| matches!(it.fact, Fact::Output(Answer::Delivered(_)))).into());
     history.check_message_limit()?;
     nothing_is_missing(history)?;
     is_safe(history)
@@ -52,7 +52,10 @@ pub fn repaired_in_a_play(history: &History, _: &mut Evidence) -> Verdict {
 /// The final reads have all values, and each value has met its own deadline.
 pub fn nothing_is_missing(history: &History) -> Verdict {
     // Only a read after the last deadline must have all values. Shrinking may have removed that read.
-    if history.since(settled_ms(history)).iter().any(|observed| matches!(observed.fact, Fact::Told(Answer::Values(_))))
+    if history
+        .since(settled_ms(history))
+        .iter()
+        .any(|observed| matches!(observed.fact, Fact::Output(Answer::Values(_))))
     {
         EverywhereInRun::judge(REPAIR_MS, history)?;
     }
@@ -75,10 +78,10 @@ fn index_outputs(history: &History, faults_end_ms: u64) -> Outputs<'_> {
     let mut reads = Vec::new();
     for (index, observed) in history.facts.iter().enumerate() {
         match &observed.fact {
-            Fact::Told(Answer::Delivered(value)) => {
+            Fact::Output(Answer::Delivered(value)) => {
                 first_deliveries.entry((observed.node, *value)).or_insert(observed.at_ms());
             }
-            Fact::Told(Answer::Values(values)) if observed.at_ms() > faults_end_ms => reads.push((observed, values)),
+            Fact::Output(Answer::Values(values)) if observed.at_ms() > faults_end_ms => reads.push((observed, values)),
             Fact::Crashed => drop(crashed.insert(observed.node, index)),
             _ => {}
         }
@@ -143,7 +146,7 @@ fn deliveries_in_words(history: &History, value: u64, due_ms: u64) -> String {
     let mut has_crashed = BTreeMap::new();
     for observed in history.facts.iter().take_while(|observed| observed.at_ms() <= due_ms) {
         match observed.fact {
-            Fact::Told(Answer::Delivered(it)) if it == value => drop(has_crashed.insert(observed.node, false)),
+            Fact::Output(Answer::Delivered(it)) if it == value => drop(has_crashed.insert(observed.node, false)),
             Fact::Crashed => drop(has_crashed.entry(observed.node).and_modify(|has_crashed| *has_crashed = true)),
             _ => {}
         }

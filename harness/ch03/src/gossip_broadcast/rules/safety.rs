@@ -1,6 +1,6 @@
 //! The rule that each request is handled at once, and each value is delivered once.
 //!
-//! A rule reads the history of a run, in which `Fact::Asked` is a request and `Fact::Told` is an output. `Evidence`
+//! A rule reads the history of a run, in which `Fact::Request` is a request and `Fact::Output` is an output. `Evidence`
 //! counts the situations that a check has reached.
 //!
 //! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
@@ -38,7 +38,7 @@ pub fn is_safe(history: &History) -> Verdict {
             Request::Broadcast(value) => (format!("asked to broadcast value {value}"), "a delivery"),
             Request::Read => ("asked which values it has".to_owned(), "a response"),
         };
-        let late = end.filter(|end| matches!(end.fact, Fact::Told(_)));
+        let late = end.filter(|end| matches!(end.fact, Fact::Output(_)));
         let violation = Violation::of(
             ONCE,
             format!("{} was {was} at {} ms, but the handler ended without {done}", requested.node, requested.at_ms()),

@@ -1,5 +1,5 @@
 //! Chooses the headline (title) of the report when a node lacks a value: the sentence of the contract that best
-//! explains it, given the crashes and losses of the run. In a history, `Fact::Asked` is a request and `Fact::Told` is
+//! explains it, given the crashes and losses of the run. In a history, `Fact::Request` is a request and `Fact::Output` is
 //! an output.
 
 use std::collections::BTreeSet;
@@ -42,9 +42,9 @@ pub fn about_crashes<'a>(
     let mut has_restarted = false;
     for (node, fact) in facts {
         match fact {
-            Fact::Asked(Request::Broadcast(it)) if *it == value => origin = Some(node),
-            Fact::Told(Answer::Delivered(it)) if *it == value => drop(holders.insert(node)),
-            Fact::Told(Answer::Values(values)) if values.contains(&value) => drop(holders.insert(node)),
+            Fact::Request(Request::Broadcast(it)) if *it == value => origin = Some(node),
+            Fact::Output(Answer::Delivered(it)) if *it == value => drop(holders.insert(node)),
+            Fact::Output(Answer::Values(values)) if values.contains(&value) => drop(holders.insert(node)),
             Fact::Crashed => {
                 has_origin_lost_it |= holders.remove(&node) && origin == Some(node);
                 has_restarted |= node == lacking;

@@ -1,6 +1,6 @@
 //! The rules about deliveries and their order, as monitors: state machines that judge recorded runs and searches.
 //!
-//! `see` gets each request for a multicast (`Fact::Asked`) and each delivery (`Fact::Told`). `settled` checks at the
+//! `see` gets each request for a multicast (`Fact::Request`) and each delivery (`Fact::Output`). `settled` checks at the
 //! end that nothing is outstanding, and `explain` marks the events that have caused a violation.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -33,10 +33,10 @@ pub struct Once {
 
 impl Monitor<Multicasting> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
-        if let Fact::Asked(request) = fact {
+        if let Fact::Request(request) = fact {
             self.addressees.insert(Delivered { sender: node, value: request.value }, request.to.clone());
         }
-        let Fact::Told(delivery @ Delivered { sender, value }) = fact else { return Ok(()) };
+        let Fact::Output(delivery @ Delivered { sender, value }) = fact else { return Ok(()) };
         match self.addressees.get(delivery) {
             None => Err(Violation::of(
                 ONLY_REQUESTED,
@@ -67,12 +67,12 @@ impl Monitor<Multicasting> for Once {
 
     /// Points at the request for the multicast, and at the node's first delivery of it.
     fn explain(violation: Violation, facts: &[Seen<'_, Multicasting>]) -> Violation {
-        let [earlier @ .., Seen { node, fact: Fact::Told(delivery), .. }] = facts else { return violation };
+        let [earlier @ .., Seen { node, fact: Fact::Output(delivery), .. }] = facts else { return violation };
         earlier.iter().fold(violation, |violation, observed| match observed.fact {
-            Fact::Asked(request) if (observed.node, request.value) == (delivery.sender, delivery.value) => {
+            Fact::Request(request) if (observed.node, request.value) == (delivery.sender, delivery.value) => {
                 violation.because(observed.event)
             }
-            Fact::Told(first) if observed.node == *node && first == delivery => violation.because(observed.event),
+            Fact::Output(first) if observed.node == *node && first == delivery => violation.because(observed.event),
             _ => violation,
         })
     }
@@ -100,7 +100,7 @@ impl OneOrder {
 
 impl Monitor<Multicasting> for OneOrder {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
-        let Fact::Told(delivery) = fact else { return Ok(()) };
+        let Fact::Output(delivery) = fact else { return Ok(()) };
         let Err(cycle) = self.orders.deliver(node, *delivery) else { return Ok(()) };
         let (happened, named) = match &cycle[..] {
             [one, other] => (
@@ -132,7 +132,7 @@ impl Monitor<Multicasting> for OneOrder {
         let mut orders = Orders::acyclic();
         let mut cycle = Vec::new();
         for observed in facts {
-            if let Fact::Told(delivery) = observed.fact {
+            if let Fact::Output(delivery) = observed.fact {
                 cycle = orders.deliver(observed.node, *delivery).err().unwrap_or_default();
             }
         }
@@ -141,7 +141,7 @@ impl Monitor<Multicasting> for OneOrder {
         };
         let earlier = &facts[..facts.len().saturating_sub(1)];
         earlier.iter().fold(violation, |violation, observed| match observed.fact {
-            Fact::Told(delivery) if is_in_cycle(observed.node, *delivery) => violation.because(observed.event),
+            Fact::Output(delivery) if is_in_cycle(observed.node, *delivery) => violation.because(observed.event),
             _ => violation,
         })
     }
@@ -158,10 +158,10 @@ impl Everywhere {
     /// Takes note of a fact. If it is a delivery that overtakes earlier multicasts of its sender, returns the value of
     /// the first of them.
     fn record(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Option<u64> {
-        if let Fact::Asked(request) = fact {
+        if let Fact::Request(request) = fact {
             request.to.iter().for_each(|to| self.waiting.entry((*to, node)).or_default().push_back(request.value));
         }
-        let Fact::Told(Delivered { sender, value }) = fact else { return None };
+        let Fact::Output(Delivered { sender, value }) = fact else { return None };
         let waiting = self.waiting.get_mut(&(node, *sender))?;
         let index = waiting.iter().position(|other| other == value)?;
         waiting.remove(index);
@@ -204,8 +204,9 @@ impl Monitor<Multicasting> for Everywhere {
             rule.record(observed.node, observed.fact);
         }
         let Some((_, Delivered { sender, value })) = rule.first_missing() else { return violation };
-        let request =
-            facts.iter().find(|it| it.node == sender && matches!(it.fact, Fact::Asked(asked) if asked.value == value));
+        let request = facts
+            .iter()
+            .find(|it| it.node == sender && matches!(it.fact, Fact::Request(asked) if asked.value == value));
         request.map(|request| request.event).into_iter().fold(violation, Violation::because)
     }
 }
@@ -216,7 +217,7 @@ pub struct SendersOrder(Everywhere);
 
 impl Monitor<Multicasting> for SendersOrder {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
-        let (Some(first), Fact::Told(Delivered { sender, value })) = (self.0.record(node, fact), fact) else {
+        let (Some(first), Fact::Output(Delivered { sender, value })) = (self.0.record(node, fact), fact) else {
             return Ok(());
         };
         Err(Violation::of(
@@ -233,12 +234,12 @@ impl Monitor<Multicasting> for SendersOrder {
 
     /// Points at the requests for the multicast that is missing and for the one that has overtaken it.
     fn explain(violation: Violation, facts: &[Seen<'_, Multicasting>]) -> Violation {
-        let Some(Seen { fact: Fact::Told(delivery), .. }) = facts.last() else { return violation };
+        let Some(Seen { fact: Fact::Output(delivery), .. }) = facts.last() else { return violation };
         let mut waiting = Everywhere::default();
         let first = facts.iter().fold(None, |_, observed| waiting.record(observed.node, observed.fact));
         let is_named = |value| value == delivery.value || Some(value) == first;
         facts.iter().fold(violation, |violation, observed| match observed.fact {
-            Fact::Asked(request) if observed.node == delivery.sender && is_named(request.value) => {
+            Fact::Request(request) if observed.node == delivery.sender && is_named(request.value) => {
                 violation.because(observed.event)
             }
             _ => violation,
@@ -257,7 +258,7 @@ mod tests {
         // Each pair is a node's index and a value. The first three nodes form a ring, and the fourth contradicts the
         // second.
         let deliveries = [(0, 1), (0, 2), (1, 2), (1, 3), (2, 3), (2, 1), (3, 3), (3, 2)];
-        let delivery = |value| Fact::Told(Delivered { sender: NodeId::new(0), value });
+        let delivery = |value| Fact::Output(Delivered { sender: NodeId::new(0), value });
         let outputs = deliveries.map(|(node, value)| (NodeId::new(node), delivery(value)));
         let facts: Vec<_> = outputs
             .iter()

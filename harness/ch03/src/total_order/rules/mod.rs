@@ -167,7 +167,7 @@ pub fn others_go_on(history: &History, evidence: &mut Evidence) -> Verdict {
         title,
         "the request, because no recent multicast links its participants to a paused node",
         |request| {
-            let processes::Fact::Asked(multicast) = &request.fact else { return None };
+            let processes::Fact::Request(multicast) = &request.fact else { return None };
             may_wait.iter().all(|node| !takes_part(*node, request, multicast)).then(|| request.at_ms())
         },
     );

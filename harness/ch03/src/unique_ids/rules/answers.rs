@@ -1,6 +1,6 @@
 //! The rule that each request for ids is answered at once, and with the right number of ids.
 //!
-//! It reads the recorded history of a run, in which `Fact::Asked` is a request and `Fact::Told` is an answer.
+//! It reads the recorded history of a run, in which `Fact::Request` is a request and `Fact::Output` is an answer.
 
 use std::collections::VecDeque;
 
@@ -37,11 +37,11 @@ pub fn answered_at_once(history: &History<Generating>) -> Verdict {
             return Err(unanswered(overdue));
         }
         match &observed.fact {
-            Fact::Asked(Generate { count }) => {
+            Fact::Request(Generate { count }) => {
                 open.push_back(OpenRequest { node, count: *count, at_us: observed.at_us, event: observed.event });
             }
             Fact::Crashed => open.clear(),
-            Fact::Told(Ids(ids)) => {
+            Fact::Output(Ids(ids)) => {
                 let count = ids.len() as u64;
                 let Some(request) = open.pop_front() else { return Err(unrequested(node, count).at(observed.event)) };
                 if request.count != count {

@@ -37,7 +37,7 @@ pub fn count_evidence(history: &History<Generating>, evidence: &mut Evidence) {
         let node = &mut nodes[observed.node.index()];
         match &observed.fact {
             Fact::Crashed => node.crashes += 1,
-            Fact::Told(Ids(ids)) if !ids.is_empty() => {
+            Fact::Output(Ids(ids)) if !ids.is_empty() => {
                 let answer = Answer { clock_ms: observed.clock_ms, crashes: node.crashes };
                 let Some(previous) = node.last_answer.replace(answer) else { continue };
                 let clock_went_back = answer.clock_ms < previous.clock_ms;

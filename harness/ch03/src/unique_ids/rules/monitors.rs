@@ -1,6 +1,6 @@
 //! The two safety properties of ids, as monitors: no two nodes share an id, and the ids of each node go up.
 //!
-//! A [`Monitor`] is a state machine that sees one fact of a run at a time, such as an answer (`Fact::Told`) or a crash.
+//! A [`Monitor`] is a state machine that sees one fact of a run at a time, such as an answer (`Fact::Output`) or a crash.
 //! The same monitor judges a recorded run and every branch of an exhaustive search. A search can merge two branches
 //! only if their monitors are equal. So a monitor stores just what its verdict needs, and no times or event numbers.
 //! Details for the report are added afterwards, in [`Monitor::explain`].
@@ -23,7 +23,7 @@ pub struct Rising {
 
 impl Monitor<Generating> for Rising {
     fn see(&mut self, node: NodeId, fact: &Fact<Generating>) -> Verdict {
-        let Fact::Told(Ids(ids)) = fact else { return Ok(()) };
+        let Fact::Output(Ids(ids)) = fact else { return Ok(()) };
         let mut last_id = self.last_ids.get(&node).copied();
         for (index, &id) in ids.iter().enumerate() {
             if let Some(previous) = last_id.filter(|previous| id <= *previous) {
@@ -41,7 +41,7 @@ impl Monitor<Generating> for Rising {
     /// If the id conflicts with an earlier answer, says when that was given and whether the node has crashed since.
     /// The last of the `facts` is the answer that broke the rule.
     fn explain(violation: Violation, facts: &[Seen<'_, Generating>]) -> Violation {
-        let [earlier @ .., Seen { node, at_us, fact: Fact::Told(Ids(ids)), .. }] = facts else { return violation };
+        let [earlier @ .., Seen { node, at_us, fact: Fact::Output(Ids(ids)), .. }] = facts else { return violation };
         let own_facts = || earlier.iter().filter(|observed| observed.node == *node);
         let previous = own_facts().rev().find_map(|observed| Some((observed, *ids_in(observed.fact).last()?)));
         let Some((previous_answer, previous_id)) = previous else { return violation };
@@ -64,7 +64,7 @@ impl Monitor<Generating> for Rising {
 
 /// The ids of an answer. Other facts have none.
 fn ids_in(fact: &Fact<Generating>) -> &[u64] {
-    if let Fact::Told(Ids(ids)) = fact { ids } else { &[] }
+    if let Fact::Output(Ids(ids)) = fact { ids } else { &[] }
 }
 
 /// No two nodes hand out the same id.
@@ -76,7 +76,7 @@ pub struct Disjoint {
 
 impl Monitor<Generating> for Disjoint {
     fn see(&mut self, node: NodeId, fact: &Fact<Generating>) -> Verdict {
-        let Fact::Told(Ids(ids)) = fact else { return Ok(()) };
+        let Fact::Output(Ids(ids)) = fact else { return Ok(()) };
         let mut ids = ids.clone();
         ids.sort_unstable();
         for (other, theirs) in self.ids_by_node.iter().filter(|(other, _)| **other != node) {

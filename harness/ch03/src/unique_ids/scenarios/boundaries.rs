@@ -11,7 +11,7 @@ use sim::Pick;
 
 use super::super::contract::{MAX_COUNT, MAX_RUN_MS};
 use super::disturbances::Disturbance;
-use super::script::{MAX_JUMP_MS, MIN_DOWN_MS, ONE_ID, Schedule, Script, ScriptExt};
+use super::script::{MAX_JUMP_MS, MIN_DOWN_MS, ONE_ID, Schedule, ScheduleBuilder, ScriptExt};
 
 /// Likely sizes of a block of ids, or of the counter within a millisecond, in ascending order.
 const BLOCK_SIZES: &[u64] = &[
@@ -48,7 +48,7 @@ pub fn full_blocks(draw: &mut Draw, disturbance: Disturbance) -> Schedule {
     // A check with more runs than there are sizes goes through the sizes again.
     let is_second_pass = (EACH_SIZE..2 * EACH_SIZE).contains(&draw.index);
 
-    let mut script = Script::new(&mut draw.random, nodes);
+    let mut script = ScheduleBuilder::new(&mut draw.random, nodes);
     let is_small = SMALL_BLOCK_SIZES.contains(&size);
     let mut totals = vec![size - 1, size, size + 1];
     // Two whole blocks of the largest sizes would exceed the contract's limit on ids.
@@ -83,7 +83,7 @@ pub fn end_of_reserved_time(draw: &mut Draw) -> Schedule {
 
     let span_ms = draw.case(RESERVED_SPANS_MS);
     let nodes = 1;
-    let mut script = Script::new(&mut draw.random, nodes);
+    let mut script = ScheduleBuilder::new(&mut draw.random, nodes);
     let node = script.node;
     // Either burst overflows the counter of one millisecond, so that such a node borrows the next one.
     let burst = script.random.pick(&[SNOWFLAKE_IDS_PER_MS + 1, MAX_COUNT]);
@@ -127,7 +127,7 @@ pub fn special_times(draw: &mut Draw, disturbance: Disturbance) -> Schedule {
     let special_ms = cases.next(SPECIAL_TIMES_MS);
     let start = cases.next(STARTS);
 
-    let mut script = Script::new(&mut draw.random, start.nodes);
+    let mut script = ScheduleBuilder::new(&mut draw.random, start.nodes);
     for node in script.nodes() {
         // A wall clock starts at `WALL_START_MS`, so this sets it to the special time, or just before it.
         script.jump_clock(node, special_ms - WALL_START_MS - start.early_ms);
@@ -151,7 +151,7 @@ pub fn special_times(draw: &mut Draw, disturbance: Disturbance) -> Schedule {
 /// differences of times that overflow, so that the jump back looks like a jump ahead.
 pub fn huge_jumps_back(draw: &mut Draw) -> Schedule {
     let nodes = 1;
-    let mut script = Script::new(&mut draw.random, nodes);
+    let mut script = ScheduleBuilder::new(&mut draw.random, nodes);
     let node = script.node;
     script.jump_clock(node, MAX_JUMP_MS);
     for by_ms in [1 << 31, 3 << 30, 1 << 32, 1 << 41] {

@@ -7,7 +7,7 @@ use rand::RngExt;
 use sim::{Pick, When};
 
 use super::super::contract::MAX_RUN_MS;
-use super::script::{MAX_JUMP_MS, ONE_ID, Script, ScriptExt};
+use super::script::{MAX_JUMP_MS, ONE_ID, ScheduleBuilder, ScriptExt};
 
 /// Something that happens between two requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub enum Disturbance {
 
 impl Disturbance {
     /// Appends this disturbance to the script, with random parameters.
-    pub fn add_to(self, script: &mut Script<'_>) {
+    pub fn add_to(self, script: &mut ScheduleBuilder<'_>) {
         let nodes = script.nodes();
         match self {
             Self::RequestEverywhere => {
@@ -90,13 +90,13 @@ impl Disturbance {
 }
 
 /// A jump of a wall clock, from a millisecond to as far ahead as the contract allows.
-fn any_jump_ahead_ms(script: &mut Script<'_>) -> i64 {
+fn any_jump_ahead_ms(script: &mut ScheduleBuilder<'_>) -> i64 {
     const DAY_MS: i64 = 86_400_000;
     script.random.pick(&[1, 3, 100, 1_000, 60_000, DAY_MS, 1 << 32, 1 << 41, MAX_JUMP_MS])
 }
 
 /// A negative jump of a wall clock, from a millisecond to all the way back to zero.
-fn any_jump_back_ms(script: &mut Script<'_>) -> i64 {
+fn any_jump_back_ms(script: &mut ScheduleBuilder<'_>) -> i64 {
     let to_start_of_run_ms = script.now_ms() as i64 + 1;
     // The script trims this jump. Half of the maximum leaves room to subtract a downtime without an overflow.
     let to_zero_ms = MAX_JUMP_MS / 2;
@@ -106,7 +106,7 @@ fn any_jump_back_ms(script: &mut Script<'_>) -> i64 {
 }
 
 /// One to three crashes at effects with consecutive numbers, so that one may hit the recovery from the one before.
-fn consecutive_crashes_in_handlers(script: &mut Script<'_>) {
+fn consecutive_crashes_in_handlers(script: &mut ScheduleBuilder<'_>) {
     // Low numbers are favoured, because a node that reserves large blocks syncs only a few times in a run.
     let max_first = script.random.pick(&[2, 5, 12]);
     let first = script.random.random_range(1..=max_first);
@@ -117,7 +117,7 @@ fn consecutive_crashes_in_handlers(script: &mut Script<'_>) {
 }
 
 /// The node crashes in the middle of a handler, mostly at its `nth` sync, and restarts within a millisecond.
-pub fn crash_in_handler(script: &mut Script<'_>, nth: u32) {
+pub fn crash_in_handler(script: &mut ScheduleBuilder<'_>, nth: u32) {
     let between_writes = When::Halfway(script.now_ms());
     let at_another_effect = script.random.pick(&[When::BeforeOutput(nth), When::BeforeSend(nth), When::Unsynced(nth)]);
     let points = [(3, When::BeforeSync(nth)), (2, When::AfterSync(nth)), (1, between_writes), (1, at_another_effect)];

@@ -12,7 +12,7 @@ use sim::{Pick, When};
 
 use super::super::contract::{Generate, MAX_CRASHES, MAX_IDS, MAX_NODES, MAX_REQUESTS, MAX_RUN_MS};
 use super::disturbances::crash_in_handler;
-use super::script::{MAX_JUMP_MS, ONE_ID, Schedule, Script, ScriptExt};
+use super::script::{MAX_JUMP_MS, ONE_ID, Schedule, ScheduleBuilder, ScriptExt};
 
 const TWO_NODES: usize = 2;
 
@@ -25,8 +25,8 @@ const RESTART_AT_ONCE: Option<u64> = Some(0);
 const STEADY_INTERVAL_MS: u64 = MAX_RUN_MS / MAX_REQUESTS;
 
 /// A node's peers hand out a few ids. Then `steps` happen to the node, it restarts, and every node is asked once more.
-fn long_run(draw: &mut Draw, nodes: usize, steps: impl FnOnce(&mut Script<'_>, NodeId)) -> Schedule {
-    let mut script = Script::new(&mut draw.random, nodes);
+fn long_run(draw: &mut Draw, nodes: usize, steps: impl FnOnce(&mut ScheduleBuilder<'_>, NodeId)) -> Schedule {
+    let mut script = ScheduleBuilder::new(&mut draw.random, nodes);
     let node = script.node;
     script.request_ids_from_each(&script.others(), 2);
     steps(&mut script, node);

@@ -13,7 +13,7 @@ use sim::{Pick, Random};
 use super::super::contract::MAX_NODES;
 use super::boundaries::SMALL_BLOCK_SIZES;
 use super::disturbances::Disturbance::{self, *};
-use super::script::{MAX_JUMP_MS, ONE_ID, Schedule, Script, ScriptExt};
+use super::script::{MAX_JUMP_MS, ONE_ID, Schedule, ScheduleBuilder, ScriptExt};
 
 /// The settings of one random scenario.
 pub struct Mix {
@@ -104,7 +104,7 @@ impl Mix {
     pub fn schedule(&self, draw: &mut Draw) -> Schedule {
         let nodes = draw.case(self.cluster_sizes);
         let rounds = draw.random.random_range(3..=20);
-        let mut script = Script::new(&mut draw.random, nodes);
+        let mut script = ScheduleBuilder::new(&mut draw.random, nodes);
         let enabled = self.enable_some(script.random);
         if enabled.contains(&ClockAhead) && script.random.random_bool(0.5) {
             skew_clocks(&mut script);
@@ -133,7 +133,7 @@ impl Mix {
 }
 
 /// All clocks differ slightly from the beginning, around the right time or a very wrong one. Some also drift.
-fn skew_clocks(script: &mut Script<'_>) {
+fn skew_clocks(script: &mut ScheduleBuilder<'_>) {
     const DECADES_MS: i64 = 1_800_000_000_000;
     const ONE_PERCENT_PPM: i32 = 10_000;
     let common_offset_ms =

@@ -27,7 +27,7 @@ pub fn true_answers(history: &History) -> Verdict {
     for (index, observed) in history.facts.iter().enumerate() {
         let client = observed.node;
         let before = &history.facts[..index];
-        let Fact::Told(of_client!(answer)) = observed.fact else { continue };
+        let Fact::Output(of_client!(answer)) = observed.fact else { continue };
         // A lock that is released at the instant of its arrival was held, too.
         let begins_to_hold = || holds.iter().any(|hold| (hold.client, hold.from_us) == (client, observed.at_us));
         // Each arm accepts the answer, or gives the reason why it is wrong.

@@ -60,10 +60,10 @@ pub fn equal_token_is_refused(history: &History) -> Verdict {
 fn fenced(history: &History, title: &'static str, must_be_refused: fn(&Write, &Write) -> bool) -> Verdict {
     let mut before: Option<(Write, EventId)> = None;
     for (index, observed) in history.facts.iter().enumerate() {
-        let Fact::Told(of_storage!(contract::Verdict::Taken(value))) = observed.fact else { continue };
+        let Fact::Output(of_storage!(contract::Verdict::Taken(value))) = observed.fact else { continue };
         // Schedules may write one value several times. Then it is unknown which write this is.
         let mut asked = history.facts[..index].iter().filter_map(|observed| match observed.fact {
-            Fact::Asked(of_storage!(write)) if write.value == value => Some(write),
+            Fact::Request(of_storage!(write)) if write.value == value => Some(write),
             _ => None,
         });
         let (Some(write), None) = (asked.next(), asked.next()) else { continue };

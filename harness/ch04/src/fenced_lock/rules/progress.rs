@@ -30,7 +30,7 @@ pub fn lock_kept(history: &History) -> Verdict {
         let Phase::Holding(token) = phase else { continue };
         let claimed_us = held_until_us(&holds, client, began.at_us);
         let lost_us = claimed_us.unwrap_or(began.at_us).min(until_us);
-        let has_said_lost = ended.is_some_and(|ended| matches!(ended.fact, Fact::Told(_)));
+        let has_said_lost = ended.is_some_and(|ended| matches!(ended.fact, Fact::Output(_)));
         // These are the two exceptions in the fine print "Keeping the lock".
         let is_excused =
             || renewals_were_delayed(history, client, lost_us / 1_000) || service_was_down(history, client, lost_us);

@@ -103,9 +103,9 @@ impl Input<'_> {
         use contract::Verdict::{Refused, Taken};
         match self.end.map(|end| &end.fact) {
             None => Outcome::Unanswered,
-            Some(Fact::Told(of_storage!(Taken(value)))) if *value == self.write.value => Outcome::Taken,
-            Some(Fact::Told(of_storage!(Refused(value)))) if *value == self.write.value => Outcome::Refused,
-            Some(Fact::Told(_)) => Outcome::WrongValue,
+            Some(Fact::Output(of_storage!(Taken(value)))) if *value == self.write.value => Outcome::Taken,
+            Some(Fact::Output(of_storage!(Refused(value)))) if *value == self.write.value => Outcome::Refused,
+            Some(Fact::Output(_)) => Outcome::WrongValue,
             Some(_) => Outcome::Crashed,
         }
     }
@@ -186,11 +186,11 @@ pub fn value_is_durable(history: &History) -> Verdict {
     let mut answered = None;
     for observed in history.facts.iter().filter(|observed| observed.node == storage()) {
         match observed.fact {
-            Fact::Asked(of_storage!(write)) => {
+            Fact::Request(of_storage!(write)) => {
                 pending = Some(write.value);
                 input = Some(write);
             }
-            Fact::Told(of_storage!(verdict)) => {
+            Fact::Output(of_storage!(verdict)) => {
                 pending = None;
                 if let (contract::Verdict::Taken(value), Some(Write { holder, token, .. })) = (verdict, input) {
                     taken = Some(value);
@@ -229,7 +229,7 @@ pub fn stays_written(history: &History) -> Verdict {
     let mut answered = None;
     for observed in &history.facts {
         match observed.fact {
-            Fact::Told(of_client!(Answer::Written(value))) => {
+            Fact::Output(of_client!(Answer::Written(value))) => {
                 written = Some(value);
                 answered = Some(observed.event);
             }

@@ -5,7 +5,7 @@ use std::convert::Infallible;
 
 use harness::NodeId;
 use harness::play::PlayBounds;
-use harness::processes::{self, Schedule, Step, Workload};
+use harness::processes::{self, Schedule, Shrinking, Step, Workload};
 use harness::simulation::Source;
 
 use super::super::contract::{Config, NOTICE_MS, Request, Write};
@@ -24,7 +24,7 @@ impl Workload for Locks {
     const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_max_delay_ms(MAX_DELAY_MS);
 
     const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE_OF_SECOND;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     /// The runs of these promises are repeated with further crashes at disk operations.
     const DURABLE: &[&str] = &[SERVICE_RESTART, TOKENS_GROW, OLDER_TOKEN];
 

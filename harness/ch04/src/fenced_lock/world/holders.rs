@@ -33,9 +33,9 @@ impl Phase {
     pub fn begun(client: NodeId, observed: &TimedFact<Locks>) -> Option<Phase> {
         match observed.fact {
             _ if observed.node != client => None,
-            Fact::Asked(of_client!(Request::Acquire)) => Some(Phase::Waiting),
-            Fact::Told(of_client!(Answer::Acquired(token))) => Some(Phase::Holding(token)),
-            Fact::Told(of_client!(Answer::Lost)) | Fact::Asked(of_client!(Request::Release)) | Fact::Crashed => {
+            Fact::Request(of_client!(Request::Acquire)) => Some(Phase::Waiting),
+            Fact::Output(of_client!(Answer::Acquired(token))) => Some(Phase::Holding(token)),
+            Fact::Output(of_client!(Answer::Lost)) | Fact::Request(of_client!(Request::Release)) | Fact::Crashed => {
                 Some(Phase::Idle)
             }
             _ => None,
@@ -47,8 +47,8 @@ impl Phase {
 pub fn pending_write(client: NodeId, facts: &[TimedFact<Locks>]) -> Option<u64> {
     let of_client = facts.iter().rev().filter(|observed| observed.node == client);
     let last = of_client.map(|observed| &observed.fact).find_map(|fact| match fact {
-        Fact::Asked(of_client!(Request::Write(value))) => Some(Some(*value)),
-        Fact::Told(of_client!(Answer::Written(_) | Answer::Failed(_))) | Fact::Crashed => Some(None),
+        Fact::Request(of_client!(Request::Write(value))) => Some(Some(*value)),
+        Fact::Output(of_client!(Answer::Written(_) | Answer::Failed(_))) | Fact::Crashed => Some(None),
         _ => None,
     });
     last.flatten()
@@ -170,7 +170,7 @@ pub fn service_was_down(history: &History, client: NodeId, at_us: u64) -> bool {
 /// such a release ended its latest acquisition within the first `fact_count` facts.
 pub fn late_release_us(history: &History, client: NodeId, fact_count: usize) -> Option<u64> {
     let index = history.facts[..fact_count].iter().rposition(|observed| Phase::begun(client, observed).is_some())?;
-    let Fact::Asked(of_client!(Request::Release)) = history.facts[index].fact else { return None };
+    let Fact::Request(of_client!(Request::Release)) = history.facts[index].fact else { return None };
     if Phase::of(client, &history.facts[..index]) == Phase::Idle {
         // This release had nothing to release, so an earlier one counts.
         return late_release_us(history, client, index);
@@ -245,7 +245,7 @@ pub fn writes(history: &History) -> Vec<ClientWrite> {
         let is_its_answer = |answer: &Answer| [Answer::Written(value), Answer::Failed(value)].contains(answer);
         let end = history.end_of(index, |output| matches!(output, of_client!(answer) if is_its_answer(answer)));
         let answer = end.and_then(|end| match end.fact {
-            Fact::Told(of_client!(answer)) => Some(answer),
+            Fact::Output(of_client!(answer)) => Some(answer),
             _ => None,
         });
         // A crash in the handler of the request ends the hold, but the write may be sent by then. So in that case the

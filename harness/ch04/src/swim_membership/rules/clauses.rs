@@ -254,7 +254,7 @@ pub fn leavers_answer(history: &History) -> Verdict {
         let due_ms = asked.at_ms() + FAREWELL_MS;
         let end = history.end_of(index, |_| true);
         if end.map_or(history.run.end_ms, TimedFact::at_ms) > due_ms {
-            let answer = end.filter(|end| matches!(end.fact, Fact::Told(_)));
+            let answer = end.filter(|end| matches!(end.fact, Fact::Output(_)));
             let violation = Violation::of(
                 LEAVER_ANSWERS,
                 format!("{node} was asked to leave at {} ms, but had not output `Left` by {due_ms} ms", asked.at_ms()),
@@ -269,7 +269,8 @@ pub fn leavers_answer(history: &History) -> Verdict {
 
 /// A node that has output `Left` sends nothing until it restarts.
 pub fn leavers_are_silent(history: &History) -> Verdict {
-    for (index, left) in history.facts.iter().enumerate().filter(|(_, observed)| matches!(observed.fact, Fact::Told(_)))
+    for (index, left) in
+        history.facts.iter().enumerate().filter(|(_, observed)| matches!(observed.fact, Fact::Output(_)))
     {
         let node = left.node;
         // No output matches, so this finds the node's next crash.
@@ -296,7 +297,7 @@ pub fn only_booted_nodes_are_listed(history: &History) -> Verdict {
         let at_ms = observed.at_ms();
         let has_not_booted = |of: &&NodeId| of.index() >= history.run.nodes || at_ms < history.run.extra.boot_ms(**of);
         match &observed.fact {
-            Fact::Asked(_) | Fact::Crashed => is_leaving[by.index()] = matches!(observed.fact, Fact::Asked(_)),
+            Fact::Request(_) | Fact::Crashed => is_leaving[by.index()] = matches!(observed.fact, Fact::Request(_)),
             // A node that is leaving is no member, and the contract lets it list anything.
             Fact::Shows(list) if !is_leaving[by.index()] => {
                 let Some(of) = list.iter().find(has_not_booted) else { continue };
@@ -320,13 +321,13 @@ pub struct MemberUntilAsked {
 impl Monitor<Listing> for MemberUntilAsked {
     fn see(&mut self, node: NodeId, fact: &Fact<Listing>) -> Verdict {
         let (title, what, actual) = match fact {
-            Fact::Asked(_) | Fact::Crashed => {
+            Fact::Request(_) | Fact::Crashed => {
                 self.asked.retain(|other| *other != node);
-                self.asked.extend(matches!(fact, Fact::Asked(_)).then_some(node));
+                self.asked.extend(matches!(fact, Fact::Request(_)).then_some(node));
                 return Ok(());
             }
             _ if self.asked.contains(&node) => return Ok(()),
-            Fact::Told(Left) => (NOTHING_MADE_UP, "output `Left`", "`Left`".to_owned()),
+            Fact::Output(Left) => (NOTHING_MADE_UP, "output `Left`", "`Left`".to_owned()),
             Fact::Shows(list) if !list.contains(&node) => (NO_STRANGER, "did not list itself", format!("{list:?}")),
             _ => return Ok(()),
         };

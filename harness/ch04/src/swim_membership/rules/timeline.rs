@@ -123,8 +123,8 @@ impl<'a> Timeline<'a> {
                 self.update_listed(observed, list);
             }
             (Fact::Shows(list), Phase::Member) => self.update_listed(observed, list),
-            (Fact::Asked(_), _) => self.enter(observed, Phase::Leaving),
-            (Fact::Told(_), Phase::Leaving) => self.enter(observed, Phase::Left),
+            (Fact::Request(_), _) => self.enter(observed, Phase::Leaving),
+            (Fact::Output(_), Phase::Leaving) => self.enter(observed, Phase::Left),
             (Fact::Crashed, phase) => {
                 self.crashes_ms.extend((phase != Phase::Left).then_some(at_ms));
                 self.enter(observed, Phase::Down);

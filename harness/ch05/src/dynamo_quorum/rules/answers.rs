@@ -1,6 +1,6 @@
 //! The invariants of the Dynamo-style store, which hold whatever the faults are.
 //!
-//! Each is a monitor that sees the facts of a run in order: `Fact::Asked` is a request, and `Fact::Told` an answer.
+//! Each is a monitor that sees the facts of a run in order: `Fact::Request` is a request, and `Fact::Output` an answer.
 //! A put *replaces* the values of the get whose context it carries.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ impl ClientKnowledge {
     /// Takes note of a fact. If it is the answer to an open request, returns that request.
     pub fn record(&mut self, node: NodeId, fact: &Fact<Storing>) -> Option<Request> {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 let siblings = self.keys.entry(request.key).or_default();
                 if let Operation::Put { value, after } = &request.operation {
                     let read = after.as_ref().and_then(|(get, _)| self.read.get(get));
@@ -38,7 +38,7 @@ impl ClientKnowledge {
                 self.open.insert(request.id, (node, request.clone()));
                 None
             }
-            Fact::Told(Answer { id, outcome }) => {
+            Fact::Output(Answer { id, outcome }) => {
                 if let Outcome::Found { values, .. } = outcome {
                     self.read.entry(*id).or_insert_with(|| values.clone());
                 }
@@ -61,7 +61,7 @@ pub struct AnswersFit(ClientKnowledge);
 impl Monitor<Storing> for AnswersFit {
     fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
         let request = self.0.record(node, fact);
-        let Fact::Told(answer) = fact else { return Ok(()) };
+        let Fact::Output(answer) = fact else { return Ok(()) };
         let broken = |why: String, expected| {
             let happened = format!("{node}'s response to {:?} {why}", answer.id);
             Err(Violation::of(ANSWERS_FIT, happened, expected, format!("{node} {answer}")))
@@ -96,7 +96,7 @@ pub struct StaysReplaced(ClientKnowledge);
 impl Monitor<Storing> for StaysReplaced {
     fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
         let Some(Request { id, key, .. }) = self.0.record(node, fact) else { return Ok(()) };
-        let Fact::Told(Answer { outcome: Outcome::Found { values, .. }, .. }) = fact else { return Ok(()) };
+        let Fact::Output(Answer { outcome: Outcome::Found { values, .. }, .. }) = fact else { return Ok(()) };
         let Some((old, new)) = self.0.keys[&key].replaced(values) else { return Ok(()) };
         Err(Violation::of(
             STAYS_REPLACED,

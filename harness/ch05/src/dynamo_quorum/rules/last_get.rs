@@ -1,7 +1,7 @@
 //! The durability rule for the model checker, whose runs end with a quiet period and one last get.
 //!
 //! Their puts carry no context, so none replaces another, and every acknowledged value must stay. The value of a put is
-//! its id. `Fact::Asked` is a request, and `Fact::Told` an answer.
+//! its id. `Fact::Request` is a request, and `Fact::Output` an answer.
 
 use std::collections::BTreeMap;
 
@@ -31,11 +31,11 @@ pub struct NoPutLost {
 impl Monitor<Storing> for NoPutLost {
     fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
         match fact {
-            Fact::Asked(Request { id: LAST, .. }) => self.is_asked = true,
-            Fact::Told(Answer { id, outcome: Outcome::Stored }) if !self.is_asked => {
+            Fact::Request(Request { id: LAST, .. }) => self.is_asked = true,
+            Fact::Output(Answer { id, outcome: Outcome::Stored }) if !self.is_asked => {
                 self.answered.insert(id.0.into(), node);
             }
-            Fact::Told(Answer { id: LAST, outcome: Outcome::Found { values, .. } }) => {
+            Fact::Output(Answer { id: LAST, outcome: Outcome::Found { values, .. } }) => {
                 self.is_over = true;
                 if let Some((value, by)) = self.answered.iter().find(|(value, _)| !values.contains(value)) {
                     let values = format_values(values);

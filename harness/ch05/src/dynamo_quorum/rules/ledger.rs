@@ -73,14 +73,14 @@ impl<'a> Ledger<'a> {
         let mut gets = Vec::new();
         for (position, observed) in history.facts.iter().enumerate() {
             match (knowledge.record(observed.node, &observed.fact), &observed.fact) {
-                (_, Fact::Asked(Request { id, key, operation })) => {
+                (_, Fact::Request(Request { id, key, operation })) => {
                     // The index of the request among the facts, and the index that it gets in `puts` if it is a put.
                     asked.insert(*id, (position, puts.len()));
                     if let Operation::Put { value, .. } = operation {
                         puts.push(Put { key: *key, value: *value, requested_us: observed.at_us, answered: None });
                     }
                 }
-                (Some(Request { id, key, .. }), Fact::Told(Answer { outcome, .. })) => match (outcome, asked[&id]) {
+                (Some(Request { id, key, .. }), Fact::Output(Answer { outcome, .. })) => match (outcome, asked[&id]) {
                     (Outcome::Stored, (_, put)) => puts[put].answered = Some((position, observed)),
                     (Outcome::Found { values, context }, (index, _)) => {
                         let requested_us = history.facts[index].at_us;

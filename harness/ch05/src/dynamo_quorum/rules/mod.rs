@@ -1,4 +1,4 @@
-//! The rules that judge a run of the Dynamo-style store. Each reads the run's history, in which `Fact::Told` is an
+//! The rules that judge a run of the Dynamo-style store. Each reads the run's history, in which `Fact::Output` is an
 //! answer.
 //!
 //! The terms *home* and *stand-in* are defined in `dynamo_quorum/mod.rs`.
@@ -51,7 +51,7 @@ fn has_stranded_put(history: &History) -> bool {
     history.requests().filter(|(.., request)| request.operation != Operation::Get).any(|(index, asked, put)| {
         let homes = history.run.extra.homes[put.key];
         let answer =
-            history.end_of(index, |answer| answer.id == put.id).filter(|end| matches!(end.fact, Fact::Told(_)));
+            history.end_of(index, |answer| answer.id == put.id).filter(|end| matches!(end.fact, Fact::Output(_)));
         let Some(answer) = answer else { return false };
         history.faults.iter().any(|fault| {
             let Fault::Partition { side, span } = fault else { return false };
@@ -115,7 +115,7 @@ pub fn answered_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         let first = chances.min_by_key(|(from_ms, other, _)| (*from_ms, !is_home(*other)));
         let Some((from_ms, other, _)) = first else { continue };
         let due_ms = from_ms + PROMPT_MS;
-        let answer = end.filter(|end| matches!(end.fact, Fact::Told(_)));
+        let answer = end.filter(|end| matches!(end.fact, Fact::Output(_)));
         // A crash before the deadline also ends a request, because the contract lets the node forget it.
         if end.is_some_and(|end| end.at_ms() <= due_ms) {
             let is_away = !is_home(node) && !is_home(other) && request.operation != Operation::Get;

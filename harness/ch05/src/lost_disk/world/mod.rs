@@ -10,7 +10,7 @@ use harness::NodeId;
 use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Scope};
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use sim::Protocol;
 
@@ -51,7 +51,7 @@ impl Workload for Recovering {
         .with_max_lost_disks(MAX_LOST_DISKS);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     const CLIENTS: &[&str] = Registering::CLIENTS;
     const DURABLE: &[&str] = &[super::DURABLE];
 

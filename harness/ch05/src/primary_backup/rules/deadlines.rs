@@ -2,7 +2,7 @@
 //!
 //! A view is *stable* while its primary and its backup have heard of it, both are up, and no fault is active. After
 //! [`READY_MS`] of that, the primary must be *ready*: its backup has all the data. From then on it must answer each
-//! request within [`ANSWER_MS`]. In the history, `Fact::Asked` is an input to a server, and `Fact::Told` an answer.
+//! request within [`ANSWER_MS`]. In the history, `Fact::Request` is an input to a server, and `Fact::Output` an answer.
 
 use std::collections::BTreeSet;
 use std::ops::{Range, RangeInclusive};
@@ -84,7 +84,7 @@ impl<'a> Deadlines<'a> {
         }
         match (&observed.fact, self.stable) {
             // Only the primary must answer, and a copy of an answered request needs no answer (fine print 2).
-            (Fact::Asked(Input::Request(request)), Some(StableView { view, heard_us, .. }))
+            (Fact::Request(Input::Request(request)), Some(StableView { view, heard_us, .. }))
                 if observed.node == view.primary && !self.answered.contains(&request.id) =>
             {
                 // A fault that begins before the answer is due excuses the primary, too.
@@ -94,7 +94,7 @@ impl<'a> Deadlines<'a> {
                     self.waiting.push(Waiting { asked: observed, request, since_us });
                 }
             }
-            (Fact::Told(answer), _) => {
+            (Fact::Output(answer), _) => {
                 self.answered.insert(answer.id);
                 let before = self.waiting.len();
                 self.waiting.retain(|waiting| waiting.request.id != answer.id);

@@ -1,7 +1,7 @@
 //! The rules that judge a run of primary-backup replication: the answers fit their requests, are linearizable, and
 //! come in time.
 //!
-//! A rule reads the history of the run, in which `Fact::Asked` is an input to a server and `Fact::Told` an answer.
+//! A rule reads the history of the run, in which `Fact::Request` is an input to a server and `Fact::Output` an answer.
 
 mod deadlines;
 
@@ -55,14 +55,14 @@ fn count_evidence(history: &History, evidence: &mut Evidence) {
         service.see(observed.node, &observed.fact);
         let Some(primary) = service.latest().map(|view| view.primary) else { continue };
         match &observed.fact {
-            Fact::Asked(Input::Request(request)) => {
+            Fact::Request(Input::Request(request)) => {
                 let believes_to_be_primary =
                     service.heard(observed.node).is_some_and(|view| view.primary == observed.node);
                 evidence.count_many(REPLACED, (believes_to_be_primary && observed.node != primary).into());
                 let first = *first_asked.entry(request.id).or_insert(observed.node);
                 evidence.count_many(RETRIED, (first != observed.node).into());
             }
-            Fact::Told(Answer { outcome: Outcome::Value(value), .. }) if !value.is_empty() => {
+            Fact::Output(Answer { outcome: Outcome::Value(value), .. }) if !value.is_empty() => {
                 evidence.count(READ);
                 evidence.count_many(TAKEN_OVER, (primary != service.views[0].primary).into());
             }
@@ -87,7 +87,7 @@ enum RequestState {
 impl Monitor<Replicating> for AnswersFit {
     fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
         match fact {
-            Fact::Asked(Input::Request(Request { id, operation })) => {
+            Fact::Request(Input::Request(Request { id, operation })) => {
                 let is_get = matches!(operation, Operation::Get { .. });
                 self.requests.entry(*id).or_insert(if is_get {
                     RequestState::OpenGet
@@ -95,7 +95,7 @@ impl Monitor<Replicating> for AnswersFit {
                     RequestState::OpenWrite
                 });
             }
-            Fact::Told(answer) => {
+            Fact::Output(answer) => {
                 let before =
                     self.requests.get_mut(&answer.id).map(|state| std::mem::replace(state, RequestState::Answered));
                 let (flaw, expected) = match (before, &answer.outcome) {
@@ -126,7 +126,7 @@ pub struct LinearizableWithViews {
 
 impl Monitor<Replicating> for LinearizableWithViews {
     fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
-        if self.is_void || matches!(fact, Fact::Asked(Input::View(view)) if !self.service.may_announce(node, *view)) {
+        if self.is_void || matches!(fact, Fact::Request(Input::View(view)) if !self.service.may_announce(node, *view)) {
             // All void runs get the same state, so that the search does not tell them apart by their past.
             *self = LinearizableWithViews { is_void: true, ..LinearizableWithViews::default() };
             return Ok(());

@@ -17,7 +17,7 @@ use check::objects::{Map, MapInput, MapOutput};
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{Entry, Fact, History, Schedule, Step, Tally, TimedFact, Workload};
+use harness::processes::{Entry, Fact, History, Schedule, Shrinking, Step, Tally, TimedFact, Workload};
 use harness::short_run::Stages;
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
@@ -136,7 +136,7 @@ struct ClientsAndViews {
 impl Tally<Replicating> for ClientsAndViews {
     fn see(&mut self, observed: &TimedFact<Replicating>) {
         match &observed.fact {
-            Fact::Asked(Input::Request(request)) => {
+            Fact::Request(Input::Request(request)) => {
                 let attempts = self.attempts.entry(request.id).or_default();
                 *attempts = attempts.saturating_add(1);
             }
@@ -237,8 +237,7 @@ impl Workload for Replicating {
 
     /// The fine print *Answers* says that clients ignore later answers.
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::FirstAnswer, wanted, given));
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::primary_backup());
@@ -253,7 +252,7 @@ impl Workload for Replicating {
     }
 
     /// The schedule with the actions that every schedule implies.
-    fn played(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>> {
+    fn with_implied_entries(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>> {
         let mut played = schedule.clone();
         played.entries.push(Entry::Ask { node: NodeId::new(0), ask: Action::Watch, at_ms: 0 });
         for server in (0..schedule.setup.nodes).map(NodeId::new) {

@@ -1,7 +1,7 @@
 //! A model of the view service: its state, and the views that it may announce to a server.
 //!
 //! The state follows from the facts of a run: a view begins when the first server hears of it. So schedules, searches
-//! and rules all share one definition of the legal views. `Fact::Asked` is an input to a server, and `Fact::Shows` is
+//! and rules all share one definition of the legal views. `Fact::Request` is an input to a server, and `Fact::Shows` is
 //! its observable state, which first appears when it boots.
 
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ impl ViewService {
     /// Records a fact.
     pub fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) {
         match fact {
-            Fact::Asked(Input::View(view)) => {
+            Fact::Request(Input::View(view)) => {
                 if self.latest().is_none_or(|latest| latest.number < view.number) {
                     self.begin(*view);
                 }
@@ -125,7 +125,7 @@ mod tests {
         service.see(n1, &Fact::Shows(Ready(None)));
         service.see(n2, &Fact::Shows(Ready(None)));
         assert!(service.may_announce(n1, first) && !service.may_announce(n2, first));
-        service.see(n1, &Fact::Asked(Input::View(first)));
+        service.see(n1, &Fact::Request(Input::View(first)));
         (service, [n1, n2], first, View { number: 2, primary: n2, backup: None })
     }
 

@@ -18,7 +18,7 @@ pub fn allows(history: &History<Replicating>) -> bool {
 fn has_legal_views(history: &History<Replicating>) -> bool {
     let mut service = ViewService::default();
     for observed in &history.facts {
-        if matches!(&observed.fact, Fact::Asked(Input::View(view)) if !service.may_announce(observed.node, *view)) {
+        if matches!(&observed.fact, Fact::Request(Input::View(view)) if !service.may_announce(observed.node, *view)) {
             return false;
         }
         service.see(observed.node, &observed.fact);
@@ -32,14 +32,14 @@ fn has_one_request_at_a_time(history: &History<Replicating>) -> bool {
     let mut answered: BTreeSet<RequestId> = BTreeSet::new();
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(Input::Request(request)) if !answered.contains(&request.id) => {
+            Fact::Request(Input::Request(request)) if !answered.contains(&request.id) => {
                 let id = request.id;
                 let previous = latest.insert(id.client, id).filter(|previous| *previous != id);
                 if previous.is_some_and(|previous| previous > id || !answered.contains(&previous)) {
                     return false;
                 }
             }
-            Fact::Told(answer) => _ = answered.insert(answer.id),
+            Fact::Output(answer) => _ = answered.insert(answer.id),
             _ => {}
         }
     }

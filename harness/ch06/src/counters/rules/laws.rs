@@ -5,7 +5,7 @@
 
 use explore::{Evidence, Verdict, Violation};
 
-use crate::counters::world::{By, Play, Script};
+use crate::counters::world::{By, Play, StepList};
 use crate::joins::{Step, keeps_the_laws, name};
 
 /// The name of the promise about the value of a counter that also counts down.
@@ -19,7 +19,7 @@ const EQUALITY: &str = "Replicas are equal only if they know of the same changes
 const SUM_OF_CHANGES: &str = "A counter's value is the sum of its known changes";
 
 /// Judges the counter that goes up and down. If the script never counts down, it also judges the growing counter.
-pub fn laws_of_both_types([growing, both]: &[Play; 2], script: &Script, evidence: &mut Evidence) -> Verdict {
+pub fn laws_of_both_types([growing, both]: &[Play; 2], script: &StepList, evidence: &mut Evidence) -> Verdict {
     joins_and_equality(both, script, evidence)?;
     if counts_down(script) {
         return Ok(());
@@ -32,7 +32,7 @@ pub fn laws_of_both_types([growing, both]: &[Play; 2], script: &Script, evidence
 
 /// Copies are equal only if they know of the same changes. The laws cover the converse: copies that know the same are
 /// equal.
-fn joins_and_equality(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+fn joins_and_equality(play: &Play, script: &StepList, evidence: &mut Evidence) -> Verdict {
     let known = script.knowledge().known;
     let outcome = play(script);
     // A change by zero may or may not count as a change.
@@ -50,12 +50,12 @@ fn joins_and_equality(play: &Play, script: &Script, evidence: &mut Evidence) -> 
 }
 
 /// Whether a script counts down. Then it is not one for the growing counter.
-fn counts_down(script: &Script) -> bool {
+fn counts_down(script: &StepList) -> bool {
     script.0.iter().any(|step| matches!(step, Step::Change { change: By(..0), .. }))
 }
 
 /// The replica that counts in this step, and its total for the step.
-fn total_of_step(script: &Script, index: usize) -> (usize, i64) {
+fn total_of_step(script: &StepList, index: usize) -> (usize, i64) {
     match &script.0[index] {
         Step::Change { replica, change, times } => (*replica, change.0 * *times as i64),
         Step::Join { .. } => unreachable!("nothing is counted by joining"),
@@ -63,7 +63,7 @@ fn total_of_step(script: &Script, index: usize) -> (usize, i64) {
 }
 
 /// Each copy's value is the sum of the changes that it knows.
-pub fn counts_what_it_knows(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+pub fn counts_what_it_knows(play: &Play, script: &StepList, evidence: &mut Evidence) -> Verdict {
     let outcome = play(script);
     for (replica, known) in script.knowledge().known.iter().enumerate() {
         let changes: Vec<(usize, i64)> = known.iter().map(|index| total_of_step(script, *index)).collect();

@@ -177,7 +177,7 @@ fn knows_all(history: &History, backups: &[Table], observed: &TimedFact<Syncing>
         }
         // A write that a crash has left unanswered need not count.
         let end = history.end_of(index, |answer| answer.number() == *number);
-        if end.is_some_and(|end| matches!(end.fact, Fact::Told(_))) {
+        if end.is_some_and(|end| matches!(end.fact, Fact::Output(_))) {
             let source =
                 || format!("was written to {} at {} ms, {}", requested.node, requested.at_ms(), deadline_clause());
             let wanted = Table::from([(*key, *entry)]);

@@ -1,6 +1,6 @@
 //! The safety rules for replicas of a key-value table: which answers they may give, and which entries a read may show.
 //!
-//! Each rule is a [`Monitor`], a state machine that is fed the requests (`Fact::Asked`), answers (`Fact::Told`) and
+//! Each rule is a [`Monitor`], a state machine that is fed the requests (`Fact::Request`), answers (`Fact::Output`) and
 //! crashes of a run. It uses no times, so it also works in an exhaustive search.
 //!
 //! The term *backup* is defined in `merkle_sync/mod.rs`.
@@ -98,17 +98,17 @@ impl Tables {
 impl Monitor<Syncing> for Tables {
     fn see(&mut self, node: NodeId, fact: &Fact<Syncing>) -> Verdict {
         match fact {
-            Fact::Asked(Request::Write { number, key, entry }) => {
+            Fact::Request(Request::Write { number, key, entry }) => {
                 self.unanswered.insert(*number, (*key, *entry));
                 self.requested.insert((*key, *entry));
             }
-            Fact::Told(Answer::Done { number }) => {
+            Fact::Output(Answer::Done { number }) => {
                 if let Some((key, entry)) = self.unanswered.remove(number) {
                     let newest = self.done[node.index()].entry(key).or_insert(entry);
                     *newest = entry.max(*newest);
                 }
             }
-            Fact::Told(Answer::Table { table, .. }) => {
+            Fact::Output(Answer::Table { table, .. }) => {
                 self.may_show(node, table)?;
                 self.shown[node.index()] = Some(table.clone());
             }
@@ -151,7 +151,7 @@ impl Monitor<Syncing> for Tables {
         let mut tables = self.clone();
         history.iter().for_each(|observed| drop(tables.see(observed.node, observed.fact)));
         let last_read = |(node, _): (NodeId, &Table)| {
-            history.iter().rfind(|it| it.node == node && matches!(it.fact, Fact::Told(Answer::Table { .. })))
+            history.iter().rfind(|it| it.node == node && matches!(it.fact, Fact::Output(Answer::Table { .. })))
         };
         let reads = tables.lagging().into_iter().flatten().filter_map(last_read);
         reads.map(|read| read.event).fold(violation, Violation::because)
@@ -178,10 +178,10 @@ pub struct Answers {
 impl Monitor<Syncing> for Answers {
     fn see(&mut self, node: NodeId, fact: &Fact<Syncing>) -> Verdict {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.unanswered.insert((node, request.number(), matches!(request, Request::Read { .. })));
             }
-            Fact::Told(answer) => {
+            Fact::Output(answer) => {
                 let was_open = self.unanswered.remove(&(node, answer.number(), matches!(answer, Answer::Table { .. })));
                 if !was_open {
                     let happened = format!("{node}'s response matches no request that it had open");

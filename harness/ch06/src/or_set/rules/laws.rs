@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use explore::{Evidence, Verdict, Violation};
 
 use crate::joins::{Knowledge, Step, keeps_the_laws, name};
-use crate::or_set::world::{Change, Elements, Play, Script};
+use crate::or_set::world::{Change, Elements, Play, StepList};
 
 // The names of the promises.
 pub const ADDITION_WINS: &str = "an_addition_wins_over_a_removal_that_did_not_know_it";
@@ -31,7 +31,7 @@ const ONLY_ADDED: &str = "A replica contains only elements whose addition has re
 
 /// The changes of one element that a copy knows at the end of a script.
 struct ElementHistory<'a> {
-    script: &'a Script,
+    script: &'a StepList,
     knowledge: &'a Knowledge,
     replica: usize,
     additions: BTreeSet<usize>,
@@ -41,7 +41,7 @@ struct ElementHistory<'a> {
 }
 
 impl<'a> ElementHistory<'a> {
-    fn of(script: &'a Script, knowledge: &'a Knowledge, element: &'a str, replica: usize) -> Self {
+    fn of(script: &'a StepList, knowledge: &'a Knowledge, element: &'a str, replica: usize) -> Self {
         let known_changes = |adds| {
             let known = knowledge.known[replica].iter().copied();
             known.filter(move |index| {
@@ -79,7 +79,7 @@ impl<'a> ElementHistory<'a> {
 /// Judges every element of every copy. The error of `rule` is the title of the broken sentence, and what was expected.
 fn check_each_element(
     play: &Play,
-    script: &Script,
+    script: &StepList,
     mut rule: impl FnMut(&ElementHistory<'_>, bool) -> Result<(), (&'static str, String)>,
 ) -> Verdict {
     let outcome = play(script);
@@ -110,7 +110,7 @@ fn check_each_element(
 }
 
 /// The laws of joining hold, and the first two copies are equal if they know the same.
-pub fn joins_and_compares(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+pub fn joins_and_compares(play: &Play, script: &StepList, evidence: &mut Evidence) -> Verdict {
     keeps_the_laws(play, script, evidence)?;
     let Knowledge { known, before } = script.knowledge();
     // By the contract, removing an element that is not there leaves a set equal to what it was. So copies that differ
@@ -133,7 +133,7 @@ pub fn joins_and_compares(play: &Play, script: &Script, evidence: &mut Evidence)
 }
 
 /// An element is present if an addition of it is concurrent with a removal, and no other removal covers it.
-pub fn addition_wins(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+pub fn addition_wins(play: &Play, script: &StepList, evidence: &mut Evidence) -> Verdict {
     check_each_element(play, script, |history, is_present| {
         let Some(addition) = history.uncovered_addition() else { return Ok(()) };
         let Some(removal) = history.concurrent_with(addition) else { return Ok(()) };
@@ -153,7 +153,7 @@ pub fn addition_wins(play: &Play, script: &Script, evidence: &mut Evidence) -> V
 }
 
 /// An element is present if an addition of it came after all its removals.
-pub fn can_come_back(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+pub fn can_come_back(play: &Play, script: &StepList, evidence: &mut Evidence) -> Verdict {
     check_each_element(play, script, |history, is_present| {
         let Some(addition) = history.uncovered_addition() else { return Ok(()) };
         // That case belongs to `addition_wins`.
@@ -187,7 +187,7 @@ pub fn can_come_back(play: &Play, script: &Script, evidence: &mut Evidence) -> V
 }
 
 /// An element is absent if all its known additions are covered.
-pub fn is_gone(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
+pub fn is_gone(play: &Play, script: &StepList, evidence: &mut Evidence) -> Verdict {
     check_each_element(play, script, |history, is_present| {
         if history.uncovered_addition().is_some() {
             return Ok(());

@@ -206,7 +206,7 @@ impl Ledger {
 impl Oracle for Ledger {
     type Of = Listing;
 
-    const CALM_MS: u64 = AGREED_MS;
+    const RECOVERY_MS: u64 = AGREED_MS;
 
     fn numbered(request: Request, number: u32) -> Request {
         Listing::request_parts(&request).1.map_or(Listing::read(number), |change| Listing::change(number, &change))
@@ -243,12 +243,12 @@ impl Oracle for Ledger {
                 knows.shown = None;
                 self.has_crashed = true;
             }
-            Fact::Told(Answer::Done { .. }) => {
+            Fact::Output(Answer::Done { .. }) => {
                 // Nodes answer at once, so this is about the node's latest change.
                 knows.own |= self.changes.iter().rposition(|entry| entry.node == node).map_or(0, |index| 1 << index);
                 knows.must |= knows.own;
             }
-            Fact::Told(Answer::Elements { elements, .. }) => {
+            Fact::Output(Answer::Elements { elements, .. }) => {
                 let wrong = |WrongSet { title, is_back, element, why }| {
                     let (happened, expected) =
                         describe_wrong_set(id(node), &element, elements.contains(&element), &why);
@@ -286,7 +286,7 @@ impl Oracle for Ledger {
     }
 
     /// The nodes have had time to converge, so each must know all acknowledged changes.
-    fn calmed(&mut self) {
+    fn recovered(&mut self) {
         let may = self.nodes.iter().fold(0, |all, knows| all | knows.may);
         let must = self.nodes.iter().fold(0, |all, knows| all | knows.own);
         self.nodes = self.nodes.map(|knows| Knowledge { may, must, shown: None, ..knows });

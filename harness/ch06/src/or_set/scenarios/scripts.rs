@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 
 use crate::joins::{self, Step};
-use crate::or_set::world::{Change, Crowd, ODD_NAMES, Script};
+use crate::or_set::world::{Change, Crowd, ODD_NAMES, StepList};
 
 /// The most changes that the contract allows one replica to make.
 const MAX_CHANGES: u64 = 5_000;
@@ -15,7 +15,7 @@ const MAX_CHANGES: u64 = 5_000;
 type Steps = Vec<Step<Change>>;
 
 /// A random script. It has few elements, because conflicts about one element are what shows a wrong join.
-pub fn any(index: u64) -> BoxedStrategy<Script> {
+pub fn any(index: u64) -> BoxedStrategy<StepList> {
     let element = prop_oneof![9 => Just("ann"), 2 => Just("anna"), 2 => prop::sample::select(&ODD_NAMES[..])];
     let change = (prop::bool::weighted(0.6), element);
     let change = change.prop_map(|(add, element)| if add { Change::add(element) } else { Change::remove(element) });
@@ -24,7 +24,7 @@ pub fn any(index: u64) -> BoxedStrategy<Script> {
 
 /// The shortest scripts in which two replicas know different things, each in turn.
 /// Finds sets in which a removal covers too much or too little.
-pub fn shortest(index: u64) -> Just<Script> {
+pub fn shortest(index: u64) -> Just<StepList> {
     let opening = [add(0, "ann"), join(1, 0)];
     let mut scripts = with_each_sequel(&opening);
     // Scripts are not shrunk, and most learners fail the first. So it has only the join that it needs.
@@ -44,7 +44,7 @@ pub fn shortest(index: u64) -> Just<Script> {
 
 /// Scripts with as many changes or as many elements as the contract allows, each in turn.
 /// Finds counters that wrap around, and fixed capacities. A `Crowd` is a list of names that fills the set.
-pub fn longest_and_fullest(index: u64) -> Just<Script> {
+pub fn longest_and_fullest(index: u64) -> Just<StepList> {
     let crowd_of = |crowd: Crowd, change: fn(String) -> Change| {
         crowd.members().map(move |member| Step::Change { replica: 0, change: change(member), times: 1 })
     };
@@ -93,8 +93,8 @@ fn with_each_sequel(opening: &[Step<Change>]) -> Vec<Steps> {
     sequels().iter().map(|sequel| [opening, sequel, &exchange].concat()).collect()
 }
 
-fn in_turn(mut scripts: Vec<Steps>, index: u64) -> Just<Script> {
-    Just(joins::Script(scripts.swap_remove(index as usize % scripts.len())))
+fn in_turn(mut scripts: Vec<Steps>, index: u64) -> Just<StepList> {
+    Just(joins::StepList(scripts.swap_remove(index as usize % scripts.len())))
 }
 
 fn add(replica: usize, element: &str) -> Step<Change> {

@@ -1,4 +1,4 @@
-//! The safety rules for a shared text. They are fed the requests (`Fact::Asked`), answers (`Fact::Told`), texts
+//! The safety rules for a shared text. They are fed the requests (`Fact::Request`), answers (`Fact::Output`), texts
 //! (`Fact::Shows`) and crashes of a run. Every inserted character is unique within its run, so it serves as its own id.
 //!
 //! Each promise builds on those before it: the order of characters means nothing if one is shown twice. So there is one
@@ -99,11 +99,11 @@ impl Texts {
     /// Records and checks one event of the history.
     fn record(&mut self, node: NodeId, fact: &Fact<Editing>) -> Result<(), TextViolation> {
         match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.has_deletion |= matches!(request.edit, Edit::Delete { .. });
                 self.editor(node).unanswered.push(*request);
             }
-            Fact::Told(done) => return self.answer(node, *done),
+            Fact::Output(done) => return self.answer(node, *done),
             Fact::Shows(text) => {
                 let text = text.characters();
                 let editor = self.editor(node);

@@ -55,15 +55,15 @@ impl<'a> Course<'a> {
         let mut sum = 0;
         for observed in history.facts[index..].iter().filter(|observed| observed.node == history.facts[index].node) {
             match observed.fact {
-                Fact::Asked(Input::Request(Request::Watch { credit, .. } | Request::Grant(credit))) => {
+                Fact::Request(Input::Request(Request::Watch { credit, .. } | Request::Grant(credit))) => {
                     sum += credit;
                     course.credits.push((observed, sum));
                 }
-                Fact::Told(Output::Event(Event::Progress(_))) if notices == Notices::Ignored => {}
-                Fact::Told(Output::Event(Event::Changed(revision, _) | Event::Progress(revision))) => {
+                Fact::Output(Output::Event(Event::Progress(_))) if notices == Notices::Ignored => {}
+                Fact::Output(Output::Event(Event::Changed(revision, _) | Event::Progress(revision))) => {
                     course.offsets.push((observed.at_ms(), revision));
                 }
-                Fact::Told(Output::Event(Event::Compacted(_))) | Fact::Crashed => {
+                Fact::Output(Output::Event(Event::Compacted(_))) | Fact::Crashed => {
                     return Course { end_ms: observed.at_ms(), ..course };
                 }
                 _ => {}

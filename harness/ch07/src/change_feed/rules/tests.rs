@@ -66,15 +66,15 @@ impl Run {
     }
 
     fn commit(self, revision: Revision, command: Command) -> Run {
-        self.fact(0, n(4), Fact::Told(Output::Committed(revision, Some(command))))
+        self.fact(0, n(4), Fact::Output(Output::Committed(revision, Some(command))))
     }
 
     fn watch(self, after: Revision, credit: u64) -> Run {
-        self.fact(0, n(3), Fact::Asked(Input::Request(Request::Watch { prefix: "a".into(), after, credit })))
+        self.fact(0, n(3), Fact::Request(Input::Request(Request::Watch { prefix: "a".into(), after, credit })))
     }
 
     fn events(self, at_ms: u64, events: &[Event]) -> Run {
-        events.iter().fold(self, |run, event| run.fact(at_ms, n(3), Fact::Told(Output::Event(event.clone()))))
+        events.iter().fold(self, |run, event| run.fact(at_ms, n(3), Fact::Output(Output::Event(event.clone()))))
     }
 
     fn broken(&self) -> Option<&'static str> {
@@ -125,7 +125,7 @@ fn a_gap_is_reported_only_if_it_is_real_and_is_never_skipped() {
 #[test]
 fn a_deadline_counts_from_the_grant_and_nothing_is_due_without_credit() {
     let stalled = || Run::new().watch(0, 1).events(DEADLINE_MS, &[changed(1)]);
-    let granted = |credit| stalled().fact(5_000, n(3), Fact::Asked(Input::Request(Request::Grant(credit))));
+    let granted = |credit| stalled().fact(5_000, n(3), Fact::Request(Input::Request(Request::Grant(credit))));
     assert_eq!(stalled().events(5_000, &[changed(2)]).broken(), Some(CREDIT));
     assert_eq!(granted(1).events(5_000 + DEADLINE_MS, &[changed(2)]).broken(), None);
     assert_eq!(granted(1).events(5_001 + DEADLINE_MS, &[changed(2)]).broken(), Some(IN_TIME));
@@ -136,7 +136,9 @@ fn a_deadline_counts_from_the_grant_and_nothing_is_due_without_credit() {
 fn a_replica_is_small_and_has_a_snapshot_once_a_compaction_is_due() {
     const MAX_BYTES: usize = BASE_BYTES + 3 * REVISION_BYTES + BUFFER_BYTES;
     let broken = |at_ms, bytes, snapshot, snapshot_bytes| {
-        Run::compacted().fact(at_ms, n(1), Fact::Told(Output::ReplicaSize { bytes, snapshot, snapshot_bytes })).broken()
+        Run::compacted()
+            .fact(at_ms, n(1), Fact::Output(Output::ReplicaSize { bytes, snapshot, snapshot_bytes }))
+            .broken()
     };
     assert_eq!(broken(DEADLINE_MS, MAX_BYTES + 1, 0, 0), None);
     assert_eq!(broken(DEADLINE_MS + 1, MAX_BYTES, 4, MAX_BYTES), None);
@@ -153,7 +155,7 @@ fn a_watcher_its_disk_and_its_messages_may_reach_their_bounds_but_not_exceed_the
         run
     };
     for (bytes, title) in [(BUFFER_BYTES, None), (BUFFER_BYTES + 1, Some(BOUNDED))] {
-        assert_eq!(Run::new().fact(0, n(3), Fact::Told(Output::WatcherSize { bytes })).broken(), title);
+        assert_eq!(Run::new().fact(0, n(3), Fact::Output(Output::WatcherSize { bytes })).broken(), title);
         assert_eq!(sending(1, bytes as u64).broken(), title);
         let mut run = Run::new();
         run.0.written[2] = bytes;

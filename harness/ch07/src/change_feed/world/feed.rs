@@ -172,19 +172,19 @@ impl Feed {
 impl Monitor<Watching> for Feed {
     fn see(&mut self, node: NodeId, fact: &Fact<Watching>) -> Verdict {
         match fact {
-            Fact::Asked(Input::Request(Request::Watch { prefix, after, credit })) => {
+            Fact::Request(Input::Request(Request::Watch { prefix, after, credit })) => {
                 self.watches.insert(node, Watch { prefix: prefix.clone(), offset: *after, credit: *credit });
             }
-            Fact::Asked(Input::Request(Request::Grant(credit))) => {
+            Fact::Request(Input::Request(Request::Grant(credit))) => {
                 self.watches.entry(node).and_modify(|watch| watch.credit += credit);
             }
-            Fact::Told(Output::Committed(revision, entry)) => {
+            Fact::Output(Output::Committed(revision, entry)) => {
                 // The search for the fact that a violation contradicts leaves facts out, and no entry may move then.
                 self.log.resize(*revision as usize - 1, None);
                 self.log.push(entry.clone());
             }
-            Fact::Told(Output::Event(Event::Progress(_))) if self.notices == Notices::Ignored => {}
-            Fact::Told(Output::Event(event)) => return self.see_event(node, event),
+            Fact::Output(Output::Event(Event::Progress(_))) if self.notices == Notices::Ignored => {}
+            Fact::Output(Output::Event(event)) => return self.see_event(node, event),
             Fact::Crashed => drop(self.watches.remove(&node)),
             _ => {}
         }
@@ -198,9 +198,9 @@ impl Monitor<Watching> for Feed {
         let replayed = earlier.iter().try_for_each(|it| feed.see(it.node, it.fact)).ok();
         let next = replayed.and_then(|()| Some(feed.next_change(feed.watches.get(&wrong.node)?)?.0));
         let committed =
-            earlier.iter().find(|it| matches!(it.fact, Fact::Told(Output::Committed(at, _)) if Some(*at) == next));
+            earlier.iter().find(|it| matches!(it.fact, Fact::Output(Output::Committed(at, _)) if Some(*at) == next));
         let mut own = earlier.iter().filter(|it| it.node == wrong.node);
-        let began = own.rfind(|it| matches!(it.fact, Fact::Asked(Input::Request(Request::Watch { .. }))));
+        let began = own.rfind(|it| matches!(it.fact, Fact::Request(Input::Request(Request::Watch { .. }))));
         began.into_iter().chain(committed).fold(violation, |violation, it| violation.because(it.event))
     }
 }

@@ -17,7 +17,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{
-    Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Tally, TimedFact, Workload,
+    Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Tally, TimedFact, Workload,
 };
 use harness::short_run::Stages;
 use harness::simulation::{Timeline, n};
@@ -160,12 +160,12 @@ impl Tally<Watching> for Clients {
     fn see(&mut self, observed: &TimedFact<Watching>) {
         let application = self.applications.entry(observed.node).or_default();
         match observed.fact {
-            Fact::Asked(Input::Commit(_)) => self.commands += 1,
-            Fact::Asked(Input::Request(Request::Watch { .. })) => application.is_watching = true,
-            Fact::Told(Output::Committed(revision, _)) => self.last = revision,
-            Fact::Told(Output::Event(Event::Changed(revision, _))) => application.last_change = revision,
-            Fact::Told(Output::Event(Event::Progress(revision))) => application.last_notice = revision,
-            Fact::Told(Output::Event(Event::Compacted(last_gap))) => {
+            Fact::Request(Input::Commit(_)) => self.commands += 1,
+            Fact::Request(Input::Request(Request::Watch { .. })) => application.is_watching = true,
+            Fact::Output(Output::Committed(revision, _)) => self.last = revision,
+            Fact::Output(Output::Event(Event::Changed(revision, _))) => application.last_change = revision,
+            Fact::Output(Output::Event(Event::Progress(revision))) => application.last_notice = revision,
+            Fact::Output(Output::Event(Event::Compacted(last_gap))) => {
                 // A gap that is false for certain ends nothing, or the same two events could repeat at one instant.
                 let is_watching = last_gap <= application.last_gap || last_gap > self.last;
                 *application = Application { is_watching, last_gap, ..*application };
@@ -217,8 +217,7 @@ impl Workload for Watching {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
 
     fn weighs_messages(_: &harness::processes::Run<Self::Extra>) -> bool {
         true
@@ -230,7 +229,7 @@ impl Workload for Watching {
         short_runs::allows(history, stage)
     }
 
-    fn most_events(_: &Run<usize>) -> u64 {
+    fn max_events(_: &Run<usize>) -> u64 {
         // The contract allows about 70,000 messages in the longest run. Each may arrive twice, and have a timer.
         300_000
     }

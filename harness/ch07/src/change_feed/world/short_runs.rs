@@ -26,8 +26,8 @@ fn has_valid_requests(history: &History<Watching>) -> bool {
 /// A compaction ends before its own entry. A watch begins when there is none, and not before the end of a reported gap.
 fn may_happen(clients: &Clients, observed: &TimedFact<Watching>) -> bool {
     match observed.fact {
-        Fact::Asked(Input::Commit(Command::Compact { through })) => through <= clients.last,
-        Fact::Asked(Input::Request(Request::Watch { after, .. })) => {
+        Fact::Request(Input::Commit(Command::Compact { through })) => through <= clients.last,
+        Fact::Request(Input::Request(Request::Watch { after, .. })) => {
             let application = clients.applications.get(&observed.node).copied().unwrap_or_default();
             !application.is_watching && after >= application.last_gap
         }

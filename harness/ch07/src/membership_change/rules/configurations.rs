@@ -1,5 +1,5 @@
 //! The invariants of the configurations in a log, as monitors that read the facts of a run one at a time.
-//! `Fact::Asked` is a client's request, and `Fact::Shows` has a node's state after a handler. `log.voters` lists a
+//! `Fact::Request` is a client's request, and `Fact::Shows` has a node's state after a handler. `log.voters` lists a
 //! log's configurations with their indices.
 
 use explore::{Verdict, Violation};
@@ -136,11 +136,11 @@ impl Monitor<Changing> for OneChangeAtATime {
         self.commits.see(node, fact)?;
         let view = match fact {
             Fact::Shows(view) => view,
-            Fact::Asked(Request::Add(other)) => {
+            Fact::Request(Request::Add(other)) => {
                 self.to_add = self.to_add.plus(*other);
                 return Ok(());
             }
-            Fact::Asked(Request::Remove(other)) => {
+            Fact::Request(Request::Remove(other)) => {
                 self.to_remove = self.to_remove.plus(*other);
                 return Ok(());
             }

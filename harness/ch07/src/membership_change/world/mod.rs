@@ -8,7 +8,7 @@ mod short_runs;
 
 use std::fmt;
 
-use harness::processes::{Fact, History, Run, Schedule, Step, TimedFact, Workload};
+use harness::processes::{Fact, History, Run, Schedule, Shrinking, Step, TimedFact, Workload};
 use harness::short_run::Stages;
 use harness::{NodeId, short_run};
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ use sim::{Protocol, Tone};
 use super::contract::{Config, Content, Members, MembershipChange, Request};
 use crate::raft::names;
 use crate::raft::voters::Voters;
-use crate::raft::world::{CONFIG, Elected, Log, View as Raft, leader, most_messages, next, recovered_ms};
+use crate::raft::world::{CONFIG, Elected, Log, View as Raft, leader, max_messages, next, recovered_ms};
 use crate::raft::{Command, Entry, Index, Output};
 
 /// The state of a node that rules can see.
@@ -163,7 +163,7 @@ impl Workload for Changing {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    const FAULTS_MAY_END_SOONER: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.shorter_faults();
     const CLIENTS: &[&str] = &["clients"];
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::membership_change());
@@ -179,8 +179,8 @@ impl Workload for Changing {
         }));
     }
 
-    fn most_messages(run: &Run<Voters>) -> u64 {
-        most_messages(run.end_ms)
+    fn max_messages(run: &Run<Voters>) -> u64 {
+        max_messages(run.end_ms)
     }
 
     fn configs(schedule: &Schedule<Changing>) -> Vec<Config> {
@@ -244,7 +244,7 @@ fn next_change(members: Voters, wanted: Voters, history: &History<Changing>) -> 
 /// The change that clients have asked for since the last fault.
 fn asked_after_faults(history: &History<Changing>) -> Option<Request> {
     let is_change = |observed: &TimedFact<Changing>| match &observed.fact {
-        Fact::Asked(request @ (Request::Add(_) | Request::Remove(_))) => Some(*request),
+        Fact::Request(request @ (Request::Add(_) | Request::Remove(_))) => Some(*request),
         _ => None,
     };
     history.since(history.run.heal_ms).iter().find_map(is_change)

@@ -1,5 +1,5 @@
 //! Agreement, validity and termination as monitors: state machines that read the facts of a run one at a time, so
-//! that searches can use them too. `Fact::Asked` is a request to a node, and `Fact::Told` a node's output.
+//! that searches can use them too. `Fact::Request` is a request to a node, and `Fact::Output` a node's output.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ pub struct Agreement {
 
 impl Monitor<Deciding> for Agreement {
     fn see(&mut self, node: NodeId, fact: &Fact<Deciding>) -> Verdict {
-        let Fact::Told(Decided(value)) = fact else { return Ok(()) };
+        let Fact::Output(Decided(value)) = fact else { return Ok(()) };
         match *self.decided.get_or_insert(*value) {
             first if first == *value => Ok(()),
             first => Err(Violation::of(
@@ -37,14 +37,14 @@ impl Monitor<Deciding> for Agreement {
     /// Says who decided what, and when.
     fn explain(violation: Violation, history: &[Seen<'_, Deciding>]) -> Violation {
         let decisions = history.iter().filter_map(|observed| match observed.fact {
-            Fact::Told(Decided(value)) => {
+            Fact::Output(Decided(value)) => {
                 Some((format!("{} decided {value} at {} ms", observed.node, observed.at_us / 1_000), observed.event))
             }
             _ => None,
         });
         let decisions: Vec<_> = decisions.collect();
         let [(first, first_event), .., (last, _)] = &decisions[..] else { return violation };
-        let requests = history.iter().filter(|observed| matches!(observed.fact, Fact::Asked(_))).count();
+        let requests = history.iter().filter(|observed| matches!(observed.fact, Fact::Request(_))).count();
         let promise = Some(if requests > 1 { AGREEMENT } else { ONE_VALUE });
         Violation { happened: format!("{first}, but {last}"), promise, ..violation }.because(*first_event)
     }
@@ -59,8 +59,8 @@ pub struct Validity {
 impl Monitor<Deciding> for Validity {
     fn see(&mut self, node: NodeId, fact: &Fact<Deciding>) -> Verdict {
         match fact {
-            Fact::Asked(Propose(value)) => drop(self.proposed.insert(*value)),
-            Fact::Told(Decided(value)) if !self.proposed.contains(value) => {
+            Fact::Request(Propose(value)) => drop(self.proposed.insert(*value)),
+            Fact::Output(Decided(value)) if !self.proposed.contains(value) => {
                 let values: Vec<String> = self.proposed.iter().map(Value::to_string).collect();
                 let values = if values.is_empty() { "none so far".to_owned() } else { values.join(" or ") };
                 return Err(Violation::of(
@@ -91,7 +91,7 @@ impl AllDecide {
 
 impl Monitor<Deciding> for AllDecide {
     fn see(&mut self, node: NodeId, fact: &Fact<Deciding>) -> Verdict {
-        if let Fact::Told(_) = fact {
+        if let Fact::Output(_) = fact {
             self.silent.remove(&node);
         }
         Ok(())

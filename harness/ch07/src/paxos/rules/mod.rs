@@ -49,8 +49,8 @@ fn has_rivals(facts: &[processes::TimedFact<Deciding>]) -> bool {
     let nodes_with = |is_it: fn(&Fact<Deciding>) -> bool| -> BTreeSet<NodeId> {
         facts.iter().filter(|observed| is_it(&observed.fact)).map(|observed| observed.node).collect()
     };
-    let asked = nodes_with(|fact| matches!(fact, Fact::Asked(_)));
-    let decided = nodes_with(|fact| matches!(fact, Fact::Told(_)));
+    let asked = nodes_with(|fact| matches!(fact, Fact::Request(_)));
+    let decided = nodes_with(|fact| matches!(fact, Fact::Output(_)));
     asked.intersection(&decided).count() >= 2
 }
 
@@ -268,8 +268,8 @@ mod tests {
 
     /// Whether a run has rivals in which these nodes are asked, and then those decide.
     fn are_rivals(asked: &[usize], decided: &[usize]) -> bool {
-        let requests = asked.iter().zip(0..).map(|(node, value)| (*node, Fact::Asked(Propose(Value(value)))));
-        let decisions = decided.iter().map(|node| (*node, Fact::Told(Decided(Value(0)))));
+        let requests = asked.iter().zip(0..).map(|(node, value)| (*node, Fact::Request(Propose(Value(value)))));
+        let decisions = decided.iter().map(|node| (*node, Fact::Output(Decided(Value(0)))));
         let timed = |(node, fact)| {
             let node = NodeId::new(node);
             processes::TimedFact { at_us: 0, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact }

@@ -151,8 +151,8 @@ impl<X: Elected> Monitor<X> for Invariants {
         let everybody = Voters::everybody(self.nodes.len());
         let record = &mut self.nodes[node.index()];
         match fact {
-            Fact::Asked(_) | Fact::Heard { .. } => {}
-            Fact::Told(output) => {
+            Fact::Request(_) | Fact::Heard { .. } => {}
+            Fact::Output(output) => {
                 let Some((index, command)) = X::applied(output) else { return Ok(()) };
                 Rc::make_mut(record).newly_applied.push((index, command));
                 if !self.applied.contains_key(&index) {

@@ -84,7 +84,7 @@ pub fn another_leads_safely(history: &History<Consensus>, evidence: &mut Evidenc
 
 /// The violation, with this item of the fine print. A run with too many messages fails for that before anything else, and
 /// its violation cites an item of its own.
-fn cite(history: &History<Consensus>, violation: Violation, title: &str) -> Violation {
+fn cite(history: &History<Consensus>, violation: Violation, title: &'static str) -> Violation {
     if history.check_message_limit().is_ok() { violation.by_fine_print(title) } else { violation }
 }
 

@@ -1,7 +1,7 @@
 //! Queries on the history of a Raft run: the periods in which nodes led ([`Reign`]), the results of commands, and
 //! descriptions of the nodes for a failure.
 //!
-//! `Fact::Told` is a node's output, and `Fact::Shows` has its view: its role, term, vote and log after a handler. The
+//! `Fact::Output` is a node's output, and `Fact::Shows` has its view: its role, term, vote and log after a handler. The
 //! `keepers` are the members of the cluster.
 
 use std::collections::BTreeMap;
@@ -134,7 +134,7 @@ pub fn answers<'a, X: Elected>(history: &'a History<X>, request: usize, command:
     let at_once = history.facts[request..].iter().take_while(|observed| observed.at_us == at_us);
     let mut appended = false;
     let answer = |observed: &'a TimedFact<X>| match &observed.fact {
-        Fact::Told(output) => {
+        Fact::Output(output) => {
             let (_, leader) = X::refused(output).filter(|(refused, _)| *refused == command)?;
             Some(Answer::Refused(leader))
         }
@@ -151,7 +151,7 @@ pub fn answers<'a, X: Elected>(history: &'a History<X>, request: usize, command:
 pub fn result_event<X: Elected>(history: &History<X>, request: usize, command: Command) -> EventId {
     let asked = &history.facts[request];
     let is_refusal = |observed: &&TimedFact<X>| match &observed.fact {
-        Fact::Told(output) => X::refused(output).is_some_and(|(refused, _)| refused == command),
+        Fact::Output(output) => X::refused(output).is_some_and(|(refused, _)| refused == command),
         _ => false,
     };
     let at_once = history.facts[request..].iter().take_while(|observed| observed.at_us == asked.at_us);
@@ -163,7 +163,7 @@ pub fn result_event<X: Elected>(history: &History<X>, request: usize, command: C
 pub fn with_request_at<X: Elected>(violation: Violation, history: &History<X>, at_ms: u64) -> Violation {
     let then = history.since(at_ms).iter().take_while(|observed| observed.at_ms() == at_ms);
     let earlier = then.filter(|observed| violation.focus.is_none_or(|focus| observed.event < focus));
-    let requests = earlier.filter(|observed| matches!(observed.fact, Fact::Asked(_)));
+    let requests = earlier.filter(|observed| matches!(observed.fact, Fact::Request(_)));
     let request = requests.min_by_key(|request| !violation.nodes.contains(&request.node));
     request.map(|request| request.event).into_iter().fold(violation, Violation::because)
 }

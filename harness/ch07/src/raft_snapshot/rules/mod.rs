@@ -214,7 +214,7 @@ fn count_snapshots(history: &History<OnTop>, evidence: &mut Evidence) {
         match &observed.fact {
             Fact::Crashed => *booted = None,
             Fact::Shows(view) => *booted = booted.or(Some(view.raft.log.snapshot_index())),
-            Fact::Told(Output::State(index, _)) if booted.is_some_and(|own| own < *index) => {
+            Fact::Output(Output::State(index, _)) if booted.is_some_and(|own| own < *index) => {
                 evidence.count(SENT_SNAPSHOT)
             }
             _ => {}

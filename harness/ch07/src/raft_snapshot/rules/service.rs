@@ -1,7 +1,7 @@
 //! The rules for the log's notifications to its service: entries arrive in order, and the claims about the leader and
 //! the commit index (the `standing`) are true.
 //!
-//! Most are monitors, which read the facts of a run one at a time. `Fact::Told` is an output of the service, and
+//! Most are monitors, which read the facts of a run one at a time. `Fact::Output` is an output of the service, and
 //! `Fact::Shows` has a node's state after a handler.
 //!
 //! The term *service* is defined in `raft_snapshot/mod.rs`.
@@ -43,22 +43,22 @@ impl Monitor<OnTop> for InOrder {
                 *last = 0;
                 return Ok(());
             }
-            Fact::Told(Output::Entry(index, _)) if *index <= *last => {
+            Fact::Output(Output::Entry(index, _)) if *index <= *last => {
                 (*index, "which the service already had, as an entry or in a snapshot")
             }
-            Fact::Told(Output::Entry(index, _)) if *index > *last + 1 => (*index, "but skipped the entry before it"),
-            Fact::Told(Output::State(index, false)) => (*index, "but its contents do not match that index"),
-            Fact::Told(Output::State(index, true)) if *index <= *last => {
+            Fact::Output(Output::Entry(index, _)) if *index > *last + 1 => (*index, "but skipped the entry before it"),
+            Fact::Output(Output::State(index, false)) => (*index, "but its contents do not match that index"),
+            Fact::Output(Output::State(index, true)) if *index <= *last => {
                 (*index, "but the service already had everything in it")
             }
-            Fact::Told(Output::Entry(index, _) | Output::State(index, _)) => {
+            Fact::Output(Output::Entry(index, _) | Output::State(index, _)) => {
                 *last = *index;
                 return Ok(());
             }
             _ => return Ok(()),
         };
-        let title = if matches!(fact, Fact::Told(Output::State(_, false))) { TRUTH } else { IN_ORDER };
-        let what = if matches!(fact, Fact::Told(Output::State(..))) { "a snapshot up to index" } else { "entry" };
+        let title = if matches!(fact, Fact::Output(Output::State(_, false))) { TRUTH } else { IN_ORDER };
+        let what = if matches!(fact, Fact::Output(Output::State(..))) { "a snapshot up to index" } else { "entry" };
         Err(Violation::of(
             title,
             format!("{node} gave its service {what} {index}, {problem}"),
@@ -94,7 +94,7 @@ impl Monitor<OnTop> for Truthful {
         let record = &mut self.0[node.index()];
         match fact {
             Fact::Crashed => record.proposed.clear(),
-            Fact::Told(Output::Proposed(index, command)) => record.proposed.push((*index, *command)),
+            Fact::Output(Output::Proposed(index, command)) => record.proposed.push((*index, *command)),
             Fact::Shows(view) => {
                 let Raft { role, term, log, .. } = &view.raft;
                 // The index of the term's first entry is found once, at the election, and then remembered, because the

@@ -10,7 +10,7 @@ pub mod playground;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{History, Run, Schedule, Step, Workload};
+use harness::processes::{History, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
@@ -252,13 +252,13 @@ impl Workload for OnTop {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    const FAULTS_MAY_END_SOONER: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.shorter_faults();
     const CLIENTS: &[&str] = &["clients"];
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::raft_snapshot());
 
-    fn most_messages(run: &Run<Habits>) -> u64 {
-        crate::raft::world::most_messages(run.end_ms)
+    fn max_messages(run: &Run<Habits>) -> u64 {
+        crate::raft::world::max_messages(run.end_ms)
     }
 
     fn configs(schedule: &Schedule<OnTop>) -> Vec<Config<Habits>> {

@@ -116,8 +116,8 @@ fn count_evidence(facts: &[TimedFact<Serving>], evidence: &mut Evidence) {
     let mut restored = BTreeMap::new();
     for observed in facts {
         match &observed.fact {
-            Fact::Asked(request) => evidence.count_many(REPEATED, (!requested.insert(request.id)).into()),
-            Fact::Told(Answer { outcome: Outcome::Value(value), .. }) => {
+            Fact::Request(request) => evidence.count_many(REPEATED, (!requested.insert(request.id)).into()),
+            Fact::Output(Answer { outcome: Outcome::Value(value), .. }) => {
                 evidence.count_many(READ, (!value.is_empty()).into());
             }
             Fact::Shows(view) => {
@@ -156,7 +156,7 @@ pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Ver
         // A handler takes no simulated time, so an answer "in the same handler" has the time of the request.
         let end = history.end_of(index, is_answer).filter(|end| end.at_us == arrival.at_us);
         let output = match end.map(|end| &end.fact) {
-            Some(Fact::Told(answer)) => Some(answer),
+            Some(Fact::Output(answer)) => Some(answer),
             _ => None,
         };
         let leader = history.view(arrival.node, index).and_then(|view| view.leader);
@@ -195,7 +195,7 @@ pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Ver
 /// the answer to a late copy.
 fn is_late(history: &History, index: usize, id: RequestId) -> bool {
     history.facts[..index].iter().any(|observed| match &observed.fact {
-        Fact::Told(Answer { id: other, outcome: Outcome::Value(_) | Outcome::Done }) => {
+        Fact::Output(Answer { id: other, outcome: Outcome::Value(_) | Outcome::Done }) => {
             other.client == id.client && other.number >= id.number
         }
         _ => false,
@@ -314,7 +314,7 @@ mod tests {
     fn a_repeated_write_is_explained_by_its_first_and_last_attempt() {
         let append = |client, value: &str| {
             let operation = Operation::Append { key: KEYS[0].to_owned(), value: value.to_owned() };
-            Fact::Asked(Request { id: RequestId { client, number: 1 }, operation })
+            Fact::Request(Request { id: RequestId { client, number: 1 }, operation })
         };
         let shows = Fact::Shows(View { strings: vec!["b a a ".to_owned()], ..View::default() });
         let facts = [append(2, "b "), append(1, "a "), append(1, "a "), append(1, "a "), append(2, "b "), shows];

@@ -1,5 +1,5 @@
 //! The invariants of the replicated store, as monitors: state machines that read the facts of a run one at a time, so that
-//! a search can use them too. `Fact::Asked` is a client's request, and `Fact::Shows` a replica's state after a handler.
+//! a search can use them too. `Fact::Request` is a client's request, and `Fact::Shows` a replica's state after a handler.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -161,7 +161,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
 /// The id and the value of a request to write, if the fact is one.
 fn write(fact: &Fact<Serving>) -> Option<(RequestId, &str)> {
     match fact {
-        Fact::Asked(Request { id, operation: Operation::Put { value, .. } | Operation::Append { value, .. } }) => {
+        Fact::Request(Request { id, operation: Operation::Put { value, .. } | Operation::Append { value, .. } }) => {
             Some((*id, value))
         }
         _ => None,
@@ -183,7 +183,7 @@ pub struct SnapshotsKept {
 impl Monitor<Serving> for SnapshotsKept {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         let View { strings, handed, kept: (kept, bytes), leads_since, .. } = match fact {
-            Fact::Asked(Request { id, operation }) => {
+            Fact::Request(Request { id, operation }) => {
                 self.clients.insert(id.client);
                 if !matches!(operation, Operation::Get { .. }) {
                     self.keys.insert(operation.key().to_owned());

@@ -127,7 +127,7 @@ pub struct InTurn<R, const FIRST: usize> {
 impl<R: Monitor<Serving>, const FIRST: usize> Monitor<Serving> for InTurn<R, FIRST> {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         let is_answer = |answer: &Answer| !matches!(answer.outcome, Outcome::NotLeader(_));
-        self.answered += usize::from(matches!(fact, Fact::Told(answer) if is_answer(answer)));
+        self.answered += usize::from(matches!(fact, Fact::Output(answer) if is_answer(answer)));
         self.rule.see(node, fact)
     }
 

@@ -17,7 +17,7 @@ use check::objects::quoted_key;
 use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope};
-use harness::processes::{Act, Aimed, Entry, History, Run, Schedule, Step, Workload};
+use harness::processes::{Act, Aimed, Entry, History, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
@@ -256,8 +256,7 @@ impl Workload for Serving {
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> =
         Some(AnswerKinds::new(Scope::EveryAnswer, |request: &Request| Some(request.wanted()), given));
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];
 
     const SHORT_RUNS: Option<Stages> =
@@ -284,7 +283,7 @@ impl Workload for Serving {
 
     /// An entry that is aimed at a role ends with the last fault, but a client retries until it is answered. So at that
     /// moment a plain entry takes each such request over. It does nothing if the request has been answered.
-    fn played(schedule: &Schedule<Serving>) -> Cow<'_, Schedule<Serving>> {
+    fn with_implied_entries(schedule: &Schedule<Serving>) -> Cow<'_, Schedule<Serving>> {
         let heal_ms = schedule.setup.heal_ms;
         let mut played = Cow::Borrowed(schedule);
         for entry in &schedule.entries {

@@ -54,11 +54,11 @@ pub fn undisturbed(history: &History, evidence: &mut Evidence) -> Verdict {
         groups.record(arrival);
         done.see(&arrival.fact);
         let node = arrival.node;
-        let Fact::Asked(Input::Request(request)) = &arrival.fact else { continue };
+        let Fact::Request(Input::Request(request)) = &arrival.fact else { continue };
         let shard = shard_of(request.operation.key());
         let is_before_deadline = |observed: &&TimedFact<Moving>| observed.at_us <= arrival.at_us + ANSWER_MS * 1_000;
         let reassigns_the_shard = |observed: &TimedFact<Moving>| match &observed.fact {
-            Fact::Asked(Input::News(assignments)) => {
+            Fact::Request(Input::News(assignments)) => {
                 assignments.iter().skip(groups.assignments.len()).any(|assignment| assignment.owner(shard) != node)
             }
             _ => false,
@@ -75,7 +75,7 @@ pub fn undisturbed(history: &History, evidence: &mut Evidence) -> Verdict {
         }
         let end = history.end_of(index, |answer| answer.id == request.id).filter(is_before_deadline);
         let reaction = match end.map(|end| &end.fact) {
-            Some(Fact::Told(Answer { outcome: Outcome::NotMine(_), .. })) => "`NotMine`",
+            Some(Fact::Output(Answer { outcome: Outcome::NotMine(_), .. })) => "`NotMine`",
             Some(_) => continue,
             None => "no response",
         };

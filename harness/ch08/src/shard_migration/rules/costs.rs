@@ -33,7 +33,7 @@ fn message_allowance(history: &History) -> Allowance {
     let mut heard_ms: BTreeMap<NodeId, Vec<u64>> = BTreeMap::new();
     let mut published = Vec::new();
     for observed in &history.facts {
-        if let Fact::Asked(Input::News(assignments)) = &observed.fact {
+        if let Fact::Request(Input::News(assignments)) = &observed.fact {
             heard_ms.entry(observed.node).or_default().resize(assignments.len(), observed.at_ms());
             if assignments.len() > published.len() {
                 published.clone_from(assignments);
@@ -86,13 +86,13 @@ fn final_value_bytes(history: &History) -> BTreeMap<&str, usize> {
     let mut finished = Finished::default();
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(Input::Request(request)) => drop(operations.insert(request.id, &request.operation)),
-            Fact::Told(Answer { id, outcome: Outcome::Done }) if !finished.has(*id) => {
+            Fact::Request(Input::Request(request)) => drop(operations.insert(request.id, &request.operation)),
+            Fact::Output(Answer { id, outcome: Outcome::Done }) if !finished.has(*id) => {
                 if let Some(operation) = operations.get(id) {
                     value_bytes.remove(operation.key());
                 }
             }
-            Fact::Told(Answer { id, outcome: Outcome::Value(value) }) => {
+            Fact::Output(Answer { id, outcome: Outcome::Value(value) }) => {
                 if let Some(Operation::Get { key }) = operations.get(id) {
                     value_bytes.insert(key.as_str(), value.len());
                 }

@@ -69,12 +69,12 @@ impl Monitor<Moving> for OneGroup {
     fn see(&mut self, node: NodeId, fact: &Fact<Moving>) -> Verdict {
         let before = self.serves.get(&node).copied().unwrap_or_default();
         match fact {
-            Fact::Asked(Input::Request(Request { id, operation })) => {
+            Fact::Request(Input::Request(Request { id, operation })) => {
                 let shard = shard_of(operation.key());
                 self.open.entry((node, *id)).or_insert(OpenRequest { shard, was_served: false }).was_served |=
                     before.serves(shard);
             }
-            Fact::Told(Answer { id, outcome }) => {
+            Fact::Output(Answer { id, outcome }) => {
                 if let Some(OpenRequest { shard, was_served: false }) = self.open.remove(&(node, *id))
                     && !matches!(outcome, Outcome::NotMine(_))
                 {
@@ -156,7 +156,7 @@ impl Groups {
     /// Records a fact.
     pub fn see(&mut self, node: NodeId, fact: &Fact<Moving>) {
         match fact {
-            Fact::Asked(Input::News(assignments)) => {
+            Fact::Request(Input::News(assignments)) => {
                 self.up.entry(node).or_default().known = assignments.len();
                 if assignments.len() > self.assignments.len() {
                     self.assignments.clone_from(assignments);

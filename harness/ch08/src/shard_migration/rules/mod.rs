@@ -73,7 +73,7 @@ pub fn recovers(history: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Checks the shards at the deadline of the recovery. A run may go on after it, because clients keep asking.
 fn served_in_time(history: &History) -> Verdict {
-    let last_news = history.facts.iter().rfind(|observed| matches!(observed.fact, Fact::Asked(Input::News(_))));
+    let last_news = history.facts.iter().rfind(|observed| matches!(observed.fact, Fact::Request(Input::News(_))));
     let due_ms = history.due_ms(last_news.map_or(0, TimedFact::at_ms), PATIENCE_MS);
     let by_then = &history.facts[..history.facts.partition_point(|observed| observed.at_ms() <= due_ms)];
     let mut groups = Groups::default();
@@ -143,13 +143,13 @@ fn count_evidence(history: &History, evidence: &mut Evidence) {
     let mut served = BTreeMap::new();
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(Input::Request(request)) => {
+            Fact::Request(Input::Request(request)) => {
                 evidence.count_many(REPEATED, (!request_ids.insert(request.id)).into());
             }
-            Fact::Told(Answer { outcome: Outcome::Value(value), .. }) => {
+            Fact::Output(Answer { outcome: Outcome::Value(value), .. }) => {
                 evidence.count_many(READ, (!value.is_empty()).into());
             }
-            Fact::Told(Answer { outcome: Outcome::NotMine(_), .. }) => evidence.count(REDIRECTED),
+            Fact::Output(Answer { outcome: Outcome::NotMine(_), .. }) => evidence.count(REDIRECTED),
             Fact::Shows(view) => {
                 for shard in Shard::all().filter(|shard| view.serves(*shard)) {
                     let before = served.insert(shard, observed.node);
@@ -167,7 +167,7 @@ struct Finished(BTreeMap<u16, u32>);
 
 impl Finished {
     fn see(&mut self, fact: &Fact<Moving>) {
-        if let Fact::Told(Answer { id, outcome: Outcome::Value(_) | Outcome::Done }) = fact {
+        if let Fact::Output(Answer { id, outcome: Outcome::Value(_) | Outcome::Done }) = fact {
             let last = self.0.entry(id.client).or_default();
             *last = id.number.max(*last);
         }

@@ -33,8 +33,8 @@ pub fn redirects_correctly(history: &History, evidence: &mut Evidence) -> Verdic
         let was_just_updated = updated_us.get(&node) == Some(&observed.at_us);
         let GroupState { known, view } = groups.up.get(&node).copied().unwrap_or_default();
         match &observed.fact {
-            Fact::Asked(Input::News(_)) => drop(updated_us.insert(node, observed.at_us)),
-            Fact::Asked(Input::Request(request)) => {
+            Fact::Request(Input::News(_)) => drop(updated_us.insert(node, observed.at_us)),
+            Fact::Request(Input::Request(request)) => {
                 let shard = shard_of(request.operation.key());
                 request_events.insert((node, request.id), observed.event);
                 requested_shards.insert(request.id, shard);
@@ -47,7 +47,7 @@ pub fn redirects_correctly(history: &History, evidence: &mut Evidence) -> Verdic
                     );
                 }
             }
-            Fact::Told(Answer { id, outcome: Outcome::NotMine(named) }) if !was_just_updated => {
+            Fact::Output(Answer { id, outcome: Outcome::NotMine(named) }) if !was_just_updated => {
                 let Some(&shard) = requested_shards.get(id) else { continue };
                 // Other groups may have told it of later assignments than the controller has.
                 let candidates = &groups.assignments[known.saturating_sub(1)..];

@@ -39,5 +39,5 @@ fn the_final_reads_of_a_run_stop_at_the_limit_of_keys() {
     };
     let schedule = without_faults((1..=96).map(put).collect());
     assert_eq!(key_count(&schedule), 96 + KEYS.len());
-    assert_eq!(key_count(&Moving::played(&schedule)), MAX_KEYS);
+    assert_eq!(key_count(&Moving::with_implied_entries(&schedule)), MAX_KEYS);
 }

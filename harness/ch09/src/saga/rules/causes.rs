@@ -30,7 +30,7 @@ fn calls(trip: u64, history: &[Seen<'_, Agency>]) -> Vec<(EventId, Leg)> {
 
 /// The first answer to a trip.
 pub fn answer<'a>(trip: u64, history: &'a [Seen<'a, Agency>]) -> Option<&'a Seen<'a, Agency>> {
-    history.iter().find(|observed| matches!(observed.fact, Fact::Told(Either::First(answer)) if answer.trip == trip))
+    history.iter().find(|observed| matches!(observed.fact, Fact::Output(Either::First(answer)) if answer.trip == trip))
 }
 
 /// Adds the trip's answer, and the call that the violation contradicts or else the last call for each leg.
@@ -55,7 +55,7 @@ pub fn with_causes(violation: Violation, trip: &Trip, history: &[Seen<'_, Agency
 /// The trip with this id, as its client asked for it.
 pub fn request<'a>(id: u64, history: &[Seen<'a, Agency>]) -> Option<&'a Trip> {
     history.iter().find_map(|observed| match observed.fact {
-        Fact::Asked(Either::First(trip)) if trip.id == id => Some(trip),
+        Fact::Request(Either::First(trip)) if trip.id == id => Some(trip),
         _ => None,
     })
 }

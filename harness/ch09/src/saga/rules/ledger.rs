@@ -192,14 +192,14 @@ impl Ledger {
     /// Records a fact.
     fn record(&mut self, node: NodeId, fact: &Fact<Agency>) -> Result<(), TripViolation> {
         match fact {
-            Fact::Asked(Either::First(trip)) => {
+            Fact::Request(Either::First(trip)) => {
                 let counts = vec![Counts::default(); trip.legs.len()];
                 self.trips.insert(
                     trip.id,
                     TripState { trip: trip.clone(), counts, answer: None, has_coordinator_crashed: false },
                 );
             }
-            Fact::Told(Either::First(answer)) => self.record_answer(answer).map_err(about(answer.trip))?,
+            Fact::Output(Either::First(answer)) => self.record_answer(answer).map_err(about(answer.trip))?,
             Fact::Shows(Some(Service(journal))) => self.record_journal(node, journal)?,
             Fact::Crashed if node == coordinator() => {
                 self.trips.values_mut().for_each(|state| state.has_coordinator_crashed |= state.answer.is_none());
@@ -390,8 +390,8 @@ mod tests {
         // The last fact shows a leg of trip 1 that is booked out of order, and a leg of trip 2 that is booked twice.
         let calls = [one.legs[1], two.legs[0], two.legs[0]].map(|leg| (Action::Book, leg));
         let facts: [(NodeId, Fact<Agency>); 3] = [
-            (coordinator(), Fact::Asked(Either::First(one))),
-            (coordinator(), Fact::Asked(Either::First(two))),
+            (coordinator(), Fact::Request(Either::First(one))),
+            (coordinator(), Fact::Request(Either::First(two))),
             (guard, Fact::Shows(Some(Service(Journal(calls.to_vec()))))),
         ];
         let history: Vec<_> = (0..)

@@ -10,7 +10,7 @@ use std::borrow::Cow;
 use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use harness::{Either, NodeId};
 use serde::Serialize;
@@ -85,8 +85,7 @@ impl Workload for Agency {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    // When a failing run is minimised, repeated requests and faults may be cut short.
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::saga());
 
@@ -96,14 +95,14 @@ impl Workload for Agency {
     }
 
     fn configs(schedule: &Schedule<Agency>) -> Vec<Self::Config> {
-        configs(schedule.setup.nodes, &Self::played(schedule).setup.extra)
+        configs(schedule.setup.nodes, &Self::with_implied_entries(schedule).setup.extra)
     }
 
     /// The schedule as it is run. Outages are entries, so that they can be removed when a failing schedule is
     /// minimised. This copies the remaining ones into the setup, where the rules read them.
     ///
     /// A wrong wall clock would move its guard's outages, even past the end of all faults, so those are left out.
-    fn played(schedule: &Schedule<Agency>) -> Cow<'_, Schedule<Agency>> {
+    fn with_implied_entries(schedule: &Schedule<Agency>) -> Cow<'_, Schedule<Agency>> {
         let mut played = schedule.clone();
         let outage = |entry: &Entry<_>| match entry {
             Entry::Ask { ask: Ask::Outage(outage), .. } if !has_wrong_clock(schedule, outage.guard) => Some(*outage),
@@ -219,6 +218,6 @@ mod tests {
         timeline.at_ms(1_683).jump_clock(n(2), -1_684);
         let schedule = timeline.end_at_ms(9_000);
         assert_eq!(Agency::configs(&schedule), configs(3, &[at_n3]));
-        assert_eq!(Agency::played(&schedule).setup.extra, [at_n3]);
+        assert_eq!(Agency::with_implied_entries(&schedule).setup.extra, [at_n3]);
     }
 }

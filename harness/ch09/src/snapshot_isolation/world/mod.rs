@@ -10,7 +10,7 @@ pub mod values;
 
 use std::convert::Infallible;
 
-use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use harness::{Either, NodeId};
 use render::explain::plural;
@@ -49,9 +49,7 @@ impl Workload for Store {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    // When a failing run is minimised, its faults may end earlier, and repetitions may be left out.
-    const FAULTS_MAY_END_SOONER: bool = true;
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions().shorter_faults();
     const LATE_COPY_PREFIX: Option<&str> = Some(messages::LATE_COPY_PREFIX);
 
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::snapshot_isolation());
@@ -95,7 +93,7 @@ impl Workload for Store {
 
 /// The coordinators' report, if this event of a history is one.
 pub fn report_of(fact: &Fact<Store>) -> Option<&Report> {
-    if let Fact::Told(Either::First(report)) = fact { Some(report) } else { None }
+    if let Fact::Output(Either::First(report)) = fact { Some(report) } else { None }
 }
 
 /// Two shards, with `x` and `y`, and the node of the coordinators.

@@ -1,7 +1,7 @@
 //! Adds to a violation the earlier events that caused it, so that the counterexample shows them.
 //!
 //! The monitor that finds a violation keeps only the current state of the bank. These functions search the history up
-//! to the violation: the requests (`Fact::Asked`), answers (`Told`), crashes, and views of a branch's balances
+//! to the violation: the requests (`Fact::Request`), answers (`Told`), crashes, and views of a branch's balances
 //! (`Shows`).
 
 use explore::Violation;
@@ -13,7 +13,7 @@ use super::titles::{ALL_OR_NONE, ATOMIC, DOUBT_ENDS, NO_DOUBT, TRUTH};
 use crate::two_phase_commit::contract::{Posting, Transfer};
 use crate::two_phase_commit::world::{Banking, BranchView, coordinator};
 
-/// The name of a transfer in a report. The description of a violation about the transfer begins with it.
+/// The name of a transfer in a report.
 pub fn transfer_name(Transfer { client, reference, postings }: &Transfer) -> String {
     format!("client {}'s transfer {reference} (account {})", client + 1, postings[0].account)
 }
@@ -40,7 +40,7 @@ pub fn with_earlier_change(violation: Violation, history: &[Seen<'_, Banking>]) 
 /// If it is missing at a branch where it should be, adds the step in which that branch gave it up.
 pub fn with_steps_of_transfer(violation: Violation, history: &[Seen<'_, Banking>]) -> Violation {
     let asked = history.iter().enumerate().find_map(|(index, observed)| match observed.fact {
-        Fact::Asked(Either::First(it)) if violation.happened.starts_with(&transfer_name(it)) => Some((index, it)),
+        Fact::Request(Either::First(it)) if violation.is_about(it) => Some((index, it)),
         _ => None,
     });
     let Some((index, transfer)) = asked else { return violation };
@@ -48,7 +48,7 @@ pub fn with_steps_of_transfer(violation: Violation, history: &[Seen<'_, Banking>
     let is_connected =
         |observed: &&Seen<'_, Banking>| observed.node != coordinator() || !matches!(observed.fact, Fact::Crashed);
     let answer = history[index..].iter().take_while(is_connected).find(|observed| match observed.fact {
-        Fact::Told(Either::First(it)) => (it.client, it.reference) == (transfer.client, transfer.reference),
+        Fact::Output(Either::First(it)) => (it.client, it.reference) == (transfer.client, transfer.reference),
         _ => false,
     });
     let applied = history[index..].iter().find(|observed| match observed.fact {

@@ -127,7 +127,7 @@ fn commits_between_faults(history: &History) -> Verdict {
 
 /// Whether a fact is the answer `Aborted`.
 fn is_abort(observed: &TimedFact<Banking>) -> bool {
-    matches!(observed.fact, Fact::Told(Either::First(Answer { outcome: Outcome::Aborted, .. })))
+    matches!(observed.fact, Fact::Output(Either::First(Answer { outcome: Outcome::Aborted, .. })))
 }
 
 /// No transfer is committed without a yes from each of its branches.
@@ -157,7 +157,7 @@ pub fn abort_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
 /// How many transfers were requested before the fact at this index, or in the whole run if there is no index.
 fn requests_before(history: &History, index: Option<usize>) -> usize {
     let before = &history.facts[..index.unwrap_or(history.facts.len())];
-    before.iter().filter(|observed| matches!(observed.fact, Fact::Asked(_))).count()
+    before.iter().filter(|observed| matches!(observed.fact, Fact::Request(_))).count()
 }
 
 /// Nothing goes wrong after the last crash, so every transfer asked for from then on is committed.

@@ -1,6 +1,6 @@
 //! A monitor that follows the transfers of a bank and checks one property of two-phase commit.
 //!
-//! It sees only what is visible from outside: requests (`Fact::Asked`), answers (`Told`), crashes, and each branch's
+//! It sees only what is visible from outside: requests (`Fact::Request`), answers (`Told`), crashes, and each branch's
 //! view (`Shows`). A view has the branch's balances, and the number of transfers that it is in doubt about. Simulated
 //! runs and exhaustive searches use the same monitor.
 //!
@@ -75,7 +75,7 @@ pub struct TransferMonitor {
 impl Monitor<Banking> for TransferMonitor {
     fn see(&mut self, node: NodeId, fact: &Fact<Banking>) -> Verdict {
         match fact {
-            Fact::Asked(Either::First(transfer)) => {
+            Fact::Request(Either::First(transfer)) => {
                 let doubtful = self.views.iter().filter(|(_, view)| view.in_doubt > 0).map(|(branch, _)| *branch);
                 let voters = if self.property == Property::Unanimity { doubtful.collect() } else { BTreeSet::new() };
                 self.transfers.push(TransferState {
@@ -85,7 +85,7 @@ impl Monitor<Banking> for TransferMonitor {
                     voters,
                 });
             }
-            Fact::Told(Either::First(answer)) => self.record_answer(answer)?,
+            Fact::Output(Either::First(answer)) => self.record_answer(answer)?,
             Fact::Shows(Some(view)) => {
                 let before = self.views.insert(node, view.clone()).unwrap_or_default();
                 match self.property {
@@ -488,5 +488,6 @@ impl TransferMonitor {
             expected,
             format!("{}{more}; {answer}", parts.join(", ")),
         )
+        .with_subject(transfer)
     }
 }

@@ -27,7 +27,7 @@ pub fn new_lives(Draw { random, .. }: &mut Draw) -> Schedule {
     const LATER_REQUESTS_MS: [u64; 2] = [1_000, 1_900];
     let bank = Bank::with_branches(random.random_range(2..=4));
     let nodes = bank.branches.len() + 1;
-    let random_crashes = Swarm { mortal: vec![coordinator()], ..Swarm::of(nodes, &[Kind::Crash], EARLY_PHASE_MS) };
+    let random_crashes = Swarm { may_crash: vec![coordinator()], ..Swarm::of(nodes, &[Kind::Crash], EARLY_PHASE_MS) };
     let first_crash = random_crashes.one(Kind::Crash, random);
     let early_transfers = random.pick(&[3, 2, 1]);
     let second_crash_ms = LATER_REQUESTS_MS[0] + random.random_range(4..=400);

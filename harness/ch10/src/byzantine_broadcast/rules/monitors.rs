@@ -24,7 +24,7 @@ pub struct Agreement {
 
 impl Monitor<Broadcasting> for Agreement {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
-        let Fact::Told(Deliver { broadcast, value }) = fact else { return Ok(()) };
+        let Fact::Output(Deliver { broadcast, value }) = fact else { return Ok(()) };
         let delivered = self.delivered.entry(*broadcast).or_default();
         // A second delivery at the same node is left to `DeliveredOnce`.
         let value = *delivered.entry(node).or_insert(*value);
@@ -83,11 +83,11 @@ impl NoForgery {
 impl Monitor<Broadcasting> for NoForgery {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
         let (voter, did, broadcast, value) = match fact {
-            Fact::Asked(request) => {
+            Fact::Request(request) => {
                 self.requested.insert(request.broadcast(node), request.value);
                 return Ok(());
             }
-            Fact::Told(Deliver { broadcast, value }) => (None, "delivered", broadcast, value),
+            Fact::Output(Deliver { broadcast, value }) => (None, "delivered", broadcast, value),
             Fact::Heard { from, message: Message::Echo(broadcast, value) } => {
                 (Some(from), "an Echo with", broadcast, value)
             }
@@ -122,13 +122,13 @@ impl Monitor<Broadcasting> for NoForgery {
     /// Adds the request for the broadcast, if its origin had one.
     fn explain(violation: Violation, history: &[Seen<'_, Broadcasting>]) -> Violation {
         let broadcast = match history.last().map(|last| last.fact) {
-            Some(Fact::Told(delivery)) => delivery.broadcast,
+            Some(Fact::Output(delivery)) => delivery.broadcast,
             Some(Fact::Heard { message, .. }) => message.claim().0,
             _ => return violation,
         };
         let request = history
             .iter()
-            .rfind(|it| matches!(it.fact, Fact::Asked(request) if request.broadcast(it.node) == broadcast));
+            .rfind(|it| matches!(it.fact, Fact::Request(request) if request.broadcast(it.node) == broadcast));
         request.into_iter().fold(violation, |violation, request| violation.because(request.event))
     }
 }
@@ -141,7 +141,7 @@ pub struct DeliveredOnce {
 
 impl Monitor<Broadcasting> for DeliveredOnce {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
-        let Fact::Told(Deliver { broadcast, value }) = fact else { return Ok(()) };
+        let Fact::Output(Deliver { broadcast, value }) = fact else { return Ok(()) };
         let Some(first) = self.delivered.insert((node, *broadcast), *value) else { return Ok(()) };
         Err(Violation::of(
             DELIVERED_ONCE,
@@ -212,8 +212,8 @@ impl Delivery {
 impl Monitor<Broadcasting> for Delivery {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
         match fact {
-            Fact::Asked(request) => drop(self.due.entry(request.broadcast(node)).or_default()),
-            Fact::Told(delivered) => drop(self.due.entry(delivered.broadcast).or_default().insert(node)),
+            Fact::Request(request) => drop(self.due.entry(request.broadcast(node)).or_default()),
+            Fact::Output(delivered) => drop(self.due.entry(delivered.broadcast).or_default().insert(node)),
             _ => {}
         }
         Ok(())
@@ -246,8 +246,8 @@ impl Monitor<Broadcasting> for Delivery {
             return violation;
         };
         let cause = history.iter().find(|observed| match observed.fact {
-            Fact::Asked(request) => delivered.is_empty() && request.broadcast(observed.node) == *broadcast,
-            Fact::Told(delivery) => delivery.broadcast == *broadcast && delivered.first() == Some(&observed.node),
+            Fact::Request(request) => delivered.is_empty() && request.broadcast(observed.node) == *broadcast,
+            Fact::Output(delivery) => delivery.broadcast == *broadcast && delivered.first() == Some(&observed.node),
             _ => false,
         });
         cause.into_iter().fold(violation, |violation, cause| violation.because(cause.event))

@@ -3,7 +3,7 @@
 //! Nodes that are built for two liars among seven run with zero to four liars. With up to two the promises hold, and
 //! the curves lie on the axis. With three or more, no code could keep all promises.
 
-use explore::Plan;
+use explore::Schedule;
 use harness::NodeId;
 use harness::exercise::World;
 use harness::processes::{Clients, Entry, History};
@@ -69,7 +69,7 @@ fn attack(cluster: &Clients<Broadcasting>, liars: usize, run: u64) -> Result<His
     let ask = Action::Ask(Ask { number: 1, value: Value(9) });
     let mut entries = vec![Entry::Ask { node: n(1), ask, at_ms: 10 }];
     entries.extend(lies_about_first(&setup, NodeId::new(3 * FAULTS), &lies, 10));
-    cluster.play_quietly(seed, &Plan { setup, entries }).into_seen()
+    cluster.play_quietly(seed, &Schedule { setup, entries }).into_seen()
 }
 
 fn describe(split: &[(f64, f64)], stuck: &[(f64, f64)]) -> String {

@@ -74,10 +74,10 @@ fn transactions(history: &History) -> BTreeMap<RequestId, Transaction<'_>> {
     let mut transactions = BTreeMap::<RequestId, Transaction<'_>>::new();
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(Request { id, task: Task::Run(operations) }) => {
+            Fact::Request(Request { id, task: Task::Run(operations) }) => {
                 transactions.entry(*id).or_insert(Transaction { first_request: observed, operations, end_ms: None });
             }
-            Fact::Told(Answer { id, outcome: Outcome::Done(_) }) => {
+            Fact::Output(Answer { id, outcome: Outcome::Done(_) }) => {
                 transactions
                     .entry(*id)
                     .and_modify(|transaction| transaction.end_ms = transaction.end_ms.or(Some(observed.at_ms())));
@@ -117,7 +117,7 @@ fn in_time(
         let began_ms = transaction.first_request.at_ms();
         let max_ms = max_ms(id, transaction);
         if transaction.end_ms.is_none_or(|end_ms| end_ms > began_ms + max_ms) {
-            let Fact::Asked(request) = &transaction.first_request.fact else {
+            let Fact::Request(request) = &transaction.first_request.fact else {
                 unreachable!("it begins with a request")
             };
             let took = transaction

@@ -54,11 +54,11 @@ fn count_evidence(history: &History, evidence: &mut Evidence) {
     let mut serving_group = [None; store::SHARDS];
     for observed in &history.facts {
         match &observed.fact {
-            Fact::Asked(Request { id, task }) => {
+            Fact::Request(Request { id, task }) => {
                 let is_shared = matches!(task, Task::Run(operations) if spans_groups(operations, &first));
                 evidence.count_many(REPEATED, asked.insert(*id, is_shared).is_some().into());
             }
-            Fact::Told(Answer { id, outcome: Outcome::Done(lists) }) => {
+            Fact::Output(Answer { id, outcome: Outcome::Done(lists) }) => {
                 evidence.count_many(SHARED, asked.get(id).copied().unwrap_or(false).into());
                 evidence.count_many(READ, lists.iter().any(|list| !list.is_empty()).into());
             }
@@ -86,7 +86,7 @@ fn within_budget(history: &History, evidence: &mut Evidence) -> Verdict {
         ),
         expected: format!(
             "at most {}: {CLIENT_MESSAGES} × {}, plus ({CLIENT_MESSAGES} × {} + {}) per second",
-            thousands(Serving::most_messages(&history.run)),
+            thousands(Serving::max_messages(&history.run)),
             plural(requests, "request"),
             plural(clients, "client"),
             thousands(SPARE_MESSAGES)
@@ -239,8 +239,8 @@ mod tests {
         let id = RequestId { client: 1, number: 1 };
         let node = NodeId::new(0);
         let at = |at_us, fact| TimedFact { at_us, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact };
-        let done = || Fact::Told(Answer { id, outcome: Outcome::Done(Vec::new()) });
-        let asked = Fact::Asked(Request { id, task: Task::Run(Vec::new()) });
+        let done = || Fact::Output(Answer { id, outcome: Outcome::Done(Vec::new()) });
+        let asked = Fact::Request(Request { id, task: Task::Run(Vec::new()) });
         assert_eq!(clients_idle_from_ms(&[at(100_000, asked), at(179_500, done()), at(900_000, done())]), 180);
     }
 
@@ -248,8 +248,8 @@ mod tests {
     fn an_old_request_may_get_any_answer_as_soon_as_the_next_is_made() {
         use harness::processes::Monitor;
         let id = |number| RequestId { client: 1, number };
-        let asked = |number| Fact::Asked(Request { id: id(number), task: Task::Run(Vec::new()) });
-        let done = |lists| Fact::Told(Answer { id: id(1), outcome: Outcome::Done(lists) });
+        let asked = |number| Fact::Request(Request { id: id(number), task: Task::Run(Vec::new()) });
+        let done = |lists| Fact::Output(Answer { id: id(1), outcome: Outcome::Done(lists) });
         let is_kept = |third| {
             let mut rule = Once::default();
             let facts = [asked(1), done(vec![vec![7]]), third, done(Vec::new())];
@@ -260,7 +260,7 @@ mod tests {
 
     #[test]
     fn the_second_in_which_a_run_ends_has_all_its_messages() {
-        let max_messages = |end_ms| Serving::most_messages(&Run::with(8, 0, end_ms, Layout::new(2, 3)));
+        let max_messages = |end_ms| Serving::max_messages(&Run::with(8, 0, end_ms, Layout::new(2, 3)));
         assert_eq!([1_999, 2_000, 2_999].map(max_messages), [2, 3, 3].map(|seconds| seconds * SPARE_MESSAGES));
     }
 }

@@ -37,11 +37,11 @@ enum Entry {
 impl ClientHistory {
     fn see(&mut self, fact: &Fact<Serving>) {
         match fact {
-            Fact::Asked(Request { id, task: Task::Run(operations) }) if !self.ids.contains(id) => {
+            Fact::Request(Request { id, task: Task::Run(operations) }) if !self.ids.contains(id) => {
                 self.entries.push(Entry::Asked(operations.clone()));
                 self.ids.push(*id);
             }
-            Fact::Told(Answer { id, outcome: Outcome::Done(lists) }) => {
+            Fact::Output(Answer { id, outcome: Outcome::Done(lists) }) => {
                 // Another rule judges repeated answers.
                 let index = self.ids.iter().position(|name| name == id);
                 let is_new = |index: &usize| {
@@ -146,7 +146,7 @@ fn duplicate_in(list: &[u32]) -> Option<u32> {
 /// If a number was appended twice, says which request that was, and shows its first and its last attempt.
 fn with_its_attempts(violation: Violation, facts: &[Seen<'_, Serving>]) -> Violation {
     let duplicate = |observed: &Seen<'_, Serving>| match observed.fact {
-        Fact::Shows(View { lists, .. }) | Fact::Told(Answer { outcome: Outcome::Done(lists), .. }) => {
+        Fact::Shows(View { lists, .. }) | Fact::Output(Answer { outcome: Outcome::Done(lists), .. }) => {
             lists.iter().find_map(|list| duplicate_in(list))
         }
         _ => None,
@@ -156,7 +156,7 @@ fn with_its_attempts(violation: Violation, facts: &[Seen<'_, Serving>]) -> Viola
     };
     let appends = |operation: &Operation| matches!(operation, Operation::Append { number, .. } if *number == duplicate);
     let attempts = Vec::from_iter(facts.iter().filter_map(|observed| match observed.fact {
-        Fact::Asked(Request { id, task: Task::Run(operations) }) if operations.iter().any(appends) => {
+        Fact::Request(Request { id, task: Task::Run(operations) }) if operations.iter().any(appends) => {
             Some((id, observed))
         }
         _ => None,
@@ -179,11 +179,11 @@ fn with_its_transactions(violation: Violation, facts: &[Seen<'_, Serving>]) -> V
     };
     let shown = |wanted: &RequestId| {
         let is_answer = |observed: &&Seen<'_, Serving>| match observed.fact {
-            Fact::Told(Answer { id, outcome: Outcome::Done(_) }) => id == wanted,
+            Fact::Output(Answer { id, outcome: Outcome::Done(_) }) => id == wanted,
             _ => false,
         };
         let is_request =
-            |observed: &&Seen<'_, Serving>| matches!(observed.fact, Fact::Asked(Request { id, .. }) if id == wanted);
+            |observed: &&Seen<'_, Serving>| matches!(observed.fact, Fact::Request(Request { id, .. }) if id == wanted);
         facts.iter().find(is_answer).or_else(|| facts.iter().find(is_request))
     };
     ids.iter().filter_map(shown).map(|observed| observed.event).fold(violation, Violation::because)
@@ -205,7 +205,7 @@ impl Monitor<Serving> for Serializable {
         self.client_history.see(fact);
         match fact {
             // An anomaly shows only in lists that were read, and those come with an answer.
-            Fact::Told(Answer { outcome: Outcome::Done(_), .. }) => {
+            Fact::Output(Answer { outcome: Outcome::Done(_), .. }) => {
                 self.client_history.find_anomaly().map_or(Ok(()), |(violation, _)| Err(violation))
             }
             _ => Ok(()),
@@ -235,10 +235,10 @@ pub struct Once(BTreeMap<RequestId, Option<Vec<Vec<u32>>>>);
 impl Monitor<Serving> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         match fact {
-            Fact::Asked(Request { id, task: Task::Run(_) }) => {
+            Fact::Request(Request { id, task: Task::Run(_) }) => {
                 self.0.entry(*id).or_default();
             }
-            Fact::Told(Answer { id, outcome: Outcome::Done(lists) }) => {
+            Fact::Output(Answer { id, outcome: Outcome::Done(lists) }) => {
                 // No client waits for an answer to a request from before its last one. The fine print *Answers* allows
                 // anything there, so that a store has to keep only each client's last answer.
                 let is_old = self.0.range(id..=&RequestId { number: u32::MAX, ..*id }).any(|(other, _)| other != id);

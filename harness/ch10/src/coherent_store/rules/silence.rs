@@ -61,8 +61,8 @@ pub fn no_needless_messages(history: &History) -> Verdict {
 pub fn clients_idle_from_ms(facts: &[TimedFact<Serving>]) -> u64 {
     let mut done = BTreeSet::new();
     let is_busy = |observed: &&TimedFact<Serving>| match &observed.fact {
-        Fact::Asked(_) => true,
-        Fact::Told(Answer { id, outcome: Outcome::Done(_) }) => done.insert(*id),
+        Fact::Request(_) => true,
+        Fact::Output(Answer { id, outcome: Outcome::Done(_) }) => done.insert(*id),
         _ => false,
     };
     facts.iter().filter(is_busy).map(|observed| observed.at_us.div_ceil(1_000)).max().unwrap_or(0)

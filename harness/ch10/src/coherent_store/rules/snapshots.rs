@@ -82,8 +82,8 @@ struct DepartedList {
 impl Monitor<Serving> for SmallStates {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         match fact {
-            Fact::Asked(Request { id, task: Task::Run(operations) }) => self.record_request(*id, operations),
-            Fact::Told(Answer { id, outcome: Outcome::Done(lists) }) => self.record_answer(node, *id, lists),
+            Fact::Request(Request { id, task: Task::Run(operations) }) => self.record_request(*id, operations),
+            Fact::Output(Answer { id, outcome: Outcome::Done(lists) }) => self.record_answer(node, *id, lists),
             Fact::Shows(view) => {
                 self.record_departures(node, view);
                 check_log_length(node, view)?;
@@ -216,7 +216,7 @@ mod tests {
         let appends = (1..=LENGTH).flat_map(|number| {
             let id = RequestId { client: 1, number };
             let task = Task::Run(vec![Operation::Append { key: "a".to_owned(), number }]);
-            [Fact::Asked(Request { id, task }), Fact::Told(Answer { id, outcome: Outcome::Done(Vec::new()) })]
+            [Fact::Request(Request { id, task }), Fact::Output(Answer { id, outcome: Outcome::Done(Vec::new()) })]
         });
         let lists = vec![Vec::from_iter(1..=LENGTH)];
         let kept = (1_000, size_bytes(&lists) + SPARE_BYTES + bytes);
@@ -229,7 +229,7 @@ mod tests {
     fn a_transaction_without_an_answer_has_room_for_its_reads_and_no_more() {
         let read = |key: &str| {
             let task = Task::Run(vec![Operation::Read { key: key.to_owned() }]);
-            Fact::Asked(Request { id: RequestId { client: 2, number: 1 }, task })
+            Fact::Request(Request { id: RequestId { client: 2, number: 1 }, task })
         };
         // Once for its shard, and once more.
         let read_bytes = 2 * NUMBER_BYTES * LENGTH as usize;

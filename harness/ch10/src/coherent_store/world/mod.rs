@@ -18,7 +18,7 @@ use std::fmt;
 use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
-use harness::processes::{Entry, History, Run, Schedule, Step, Workload};
+use harness::processes::{Entry, History, Run, Schedule, Shrinking, Step, Workload};
 use harness::short_run::Stages;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
@@ -209,8 +209,7 @@ impl Workload for Serving {
 
     /// The fine print *Answers* allows any answer to a request from before its client's last one.
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::UntilNextRequest, wanted, given));
-    // When a failing run is shrunk, repeated requests and faults may be cut short.
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
     #[rustfmt::skip]
     const CLIENTS: &[&str] = &[
         CONTROLLER_NAME,
@@ -241,7 +240,7 @@ impl Workload for Serving {
     }
 
     /// Each second that has begun counts in full: nodes may spend its messages at any time in it.
-    fn most_messages(run: &Run<Layout>) -> u64 {
+    fn max_messages(run: &Run<Layout>) -> u64 {
         let (requests, clients) = run.extra.asked;
         CLIENT_MESSAGES * requests + (CLIENT_MESSAGES * clients + SPARE_MESSAGES) * (run.end_ms / 1_000 + 1)
     }
@@ -270,7 +269,7 @@ impl Workload for Serving {
     }
 
     /// Adds the controller's requests to a schedule, and counts requests and clients for the limit on messages.
-    fn played(schedule: &Schedule<Serving>) -> Cow<'_, Schedule<Serving>> {
+    fn with_implied_entries(schedule: &Schedule<Serving>) -> Cow<'_, Schedule<Serving>> {
         let mut expanded = schedule.clone();
         expanded.entries.extend(controller_requests(schedule));
         let ids = expanded.entries.iter().filter_map(|entry| match entry {

@@ -109,12 +109,14 @@ impl<'a> Ledger<'a> {
         for observed in &history.facts {
             let own = |id| Job { client: observed.node, id };
             match observed.fact {
-                Fact::Asked(Input::Request(it)) => ledger.record(own(it.id)).request = Some(Timed::new(observed, it)),
-                Fact::Told(Output::Answer(it)) => {
+                Fact::Request(Input::Request(it)) => ledger.record(own(it.id)).request = Some(Timed::new(observed, it)),
+                Fact::Output(Output::Answer(it)) => {
                     ledger.record(own(it.id)).answers.push(Timed::new(observed, it.value))
                 }
-                Fact::Told(Output::Computed(job, value)) => ledger.record(job).values.push(Timed::new(observed, value)),
-                Fact::Told(Output::Failed(job, _)) => ledger.record(job).failures.push(Timed::new(observed, ())),
+                Fact::Output(Output::Computed(job, value)) => {
+                    ledger.record(job).values.push(Timed::new(observed, value))
+                }
+                Fact::Output(Output::Failed(job, _)) => ledger.record(job).failures.push(Timed::new(observed, ())),
                 // A node's view is noted again after each output, also if no message has arrived since.
                 Fact::Shows(Heard { count, last: Some((from, message)) }) if count > heard[observed.node.index()] => {
                     heard[observed.node.index()] = count;

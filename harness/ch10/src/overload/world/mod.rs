@@ -12,7 +12,7 @@ use std::fmt;
 use std::ops::Range;
 
 use harness::NodeId;
-use harness::processes::{self, Entry, Menu, Playground, Run, Step, Workload};
+use harness::processes::{self, Entry, Menu, Playground, Run, Shrinking, Step, Workload};
 use rand::RngExt;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
@@ -200,7 +200,7 @@ impl Workload for Service {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
-    const FEWER_REPETITIONS: bool = true;
+    const SHRINKING: Shrinking = Shrinking::BASIC.fewer_repetitions();
 
     /// The numbers that may be lowered when a failing run is shrunk. With a step of 1, a client's ids are 0, 1, 2 and
     /// so on.
@@ -214,7 +214,7 @@ impl Workload for Service {
     }
 
     /// Adds the single requests of each stream. A failure report names only the streams.
-    fn played(schedule: &Schedule) -> Cow<'_, Schedule> {
+    fn with_implied_entries(schedule: &Schedule) -> Cow<'_, Schedule> {
         let mut requests = Vec::new();
         for entry in &schedule.entries {
             let Entry::Ask { node, ask: Ask::Stream(stream), at_ms } = entry else { continue };

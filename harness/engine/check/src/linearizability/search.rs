@@ -52,7 +52,7 @@ enum Entry {
 }
 
 /// Where the search chose one of several operations.
-struct Choice {
+struct Placement {
     /// The configuration before the choice.
     before: Configuration,
     /// How many operations were placed before.
@@ -92,7 +92,7 @@ pub(super) struct Search<'a, M: Model> {
     guesses: Bits,
     /// The operations placed so far, in their order.
     placed: Vec<u32>,
-    choices: Vec<Choice>,
+    choices: Vec<Placement>,
     /// The entry to try next, and whether it is the turn of operations with an unknown outcome.
     cursor: u32,
     guessing: bool,
@@ -262,7 +262,7 @@ impl<'a, M: Model> Search<'a, M> {
             self.unplace();
             return false;
         }
-        self.choices.push(Choice { before: self.now, placed });
+        self.choices.push(Placement { before: self.now, placed });
         let heap_bytes = self.model.heap_bytes(&state);
         let (state, new) = self.states.number(state);
         if new {
@@ -313,7 +313,7 @@ impl<'a, M: Model> Search<'a, M> {
 
     /// Undoes the last choice and continues after it. Returns false if there is nothing to undo.
     fn backtrack(&mut self) -> bool {
-        let Some(Choice { before, placed }) = self.choices.pop() else { return false };
+        let Some(Placement { before, placed }) = self.choices.pop() else { return false };
         let chosen = self.placed[placed];
         while self.placed.len() > placed {
             self.unplace();

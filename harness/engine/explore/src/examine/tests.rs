@@ -27,10 +27,10 @@ impl Toy {
 impl Experiment for Toy {
     type Entry = u64;
     type Setup = ();
-    fn draw(&self, _: Seed, index: u64) -> Plan<(), u64> {
-        Plan { setup: (), entries: (index * 10..index * 10 + 10).collect() }
+    fn draw(&self, _: Seed, index: u64) -> Schedule<(), u64> {
+        Schedule { setup: (), entries: (index * 10..index * 10 + 10).collect() }
     }
-    fn run(&self, _: Seed, plan: &Plan<(), u64>, _: Detail) -> Trial {
+    fn run(&self, _: Seed, plan: &Schedule<(), u64>, _: Detail) -> Trial {
         self.runs.set(self.runs.get() + 1);
         let mut trace = Trace::new(["toy"]);
         let drift = if self.drift { self.runs.get() } else { 0 };
@@ -93,10 +93,10 @@ struct Forgetful(Toy);
 impl Experiment for Forgetful {
     type Entry = u64;
     type Setup = ();
-    fn draw(&self, run_seed: Seed, index: u64) -> Plan<(), u64> {
+    fn draw(&self, run_seed: Seed, index: u64) -> Schedule<(), u64> {
         self.0.draw(run_seed, index)
     }
-    fn run(&self, run_seed: Seed, plan: &Plan<(), u64>, detail: Detail) -> Trial {
+    fn run(&self, run_seed: Seed, plan: &Schedule<(), u64>, detail: Detail) -> Trial {
         let trial = self.0.run(run_seed, plan, detail);
         let broken = self.0.runs.get() <= 2;
         Trial { outcome: if broken { Outcome::Broken(Violation::default()) } else { Outcome::Kept }, ..trial }
@@ -133,10 +133,10 @@ struct Subtle;
 impl Experiment for Subtle {
     type Entry = u64;
     type Setup = ();
-    fn draw(&self, _: Seed, index: u64) -> Plan<(), u64> {
-        Plan { setup: (), entries: if index < 2 { vec![0, 1] } else { vec![0, 1, 2, 3] } }
+    fn draw(&self, _: Seed, index: u64) -> Schedule<(), u64> {
+        Schedule { setup: (), entries: if index < 2 { vec![0, 1] } else { vec![0, 1, 2, 3] } }
     }
-    fn run(&self, _: Seed, plan: &Plan<(), u64>, _: Detail) -> Trial {
+    fn run(&self, _: Seed, plan: &Schedule<(), u64>, _: Detail) -> Trial {
         let happened = if plan.entries.contains(&2) { "harm" } else { "a habit" };
         let outcome =
             if plan.entries.contains(&1) { Outcome::Broken(Violation::new(happened, "", "")) } else { Outcome::Kept };

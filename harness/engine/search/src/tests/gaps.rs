@@ -77,8 +77,8 @@ fn a_search_that_stops_at_a_budget_says_what_it_has_finished() {
         "every run of 3 nodes with 2 requests and no fault, and many runs with 4 requests (22 states; \
          stopped at its limit of 20 states)"
     );
-    assert_eq!(gaps, [Gap::Situations]);
-    assert_partial(passes(|| limited(4, 2)), Gap::Situations, "limit of 2 states");
+    assert_eq!(gaps, [Gap::States]);
+    assert_partial(passes(|| limited(4, 2)), Gap::States, "limit of 2 states");
 }
 
 #[test]

@@ -38,7 +38,7 @@ impl Hash for Colliding {
 
 impl Monitor<Toy> for Colliding {
     fn see(&mut self, _: NodeId, fact: &Fact<Toy>) -> Verdict {
-        self.requests += u8::from(matches!(fact, Fact::Asked(_)));
+        self.requests += u8::from(matches!(fact, Fact::Request(_)));
         if self.requests < 3 { Ok(()) } else { Err(Violation::new("a third request", "two", "three")) }
     }
 }

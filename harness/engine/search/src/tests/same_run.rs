@@ -138,7 +138,7 @@ fn model(nodes: Nodes<Probing>, case: u64) -> TypedModel<Probing, AnythingGoes> 
 
 fn outputs(model: &dyn Model, facts: impl IntoIterator<Item = u32>) -> Vec<String> {
     let output = |fact| match model.fact(fact).downcast_ref::<Fact<Probing>>()? {
-        Fact::Told(Report(text)) => Some(text.clone()),
+        Fact::Output(Report(text)) => Some(text.clone()),
         _ => None,
     };
     facts.into_iter().filter_map(output).collect()

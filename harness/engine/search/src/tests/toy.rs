@@ -133,8 +133,12 @@ pub struct Rule {
 
 impl Monitor<Toy> for Rule {
     fn see(&mut self, _: NodeId, fact: &Fact<Toy>) -> Verdict {
-        self.is_answered |= matches!(fact, Fact::Told(true));
-        if matches!(fact, Fact::Told(false)) { Err(Violation::new("a wrong output", "true", "false")) } else { Ok(()) }
+        self.is_answered |= matches!(fact, Fact::Output(true));
+        if matches!(fact, Fact::Output(false)) {
+            Err(Violation::new("a wrong output", "true", "false"))
+        } else {
+            Ok(())
+        }
     }
 
     fn settled(&self) -> Verdict {

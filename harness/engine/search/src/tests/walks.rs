@@ -53,7 +53,7 @@ struct AcceptsAll;
 impl Oracle for AcceptsAll {
     type Of = Chains;
 
-    const CALM_MS: u64 = 1_000;
+    const RECOVERY_MS: u64 = 1_000;
 
     fn numbered(request: u64, _: u32) -> u64 {
         request
@@ -71,7 +71,7 @@ impl Oracle for AcceptsAll {
 
     fn hears(&mut self, _: u8, _: u128) {}
 
-    fn calmed(&mut self) {}
+    fn recovered(&mut self) {}
 
     fn settled(&self, _: &[usize]) -> Result<(), Blame> {
         Ok(())

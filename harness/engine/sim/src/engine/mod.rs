@@ -208,7 +208,7 @@ pub(crate) struct Engine {
     /// Most runs have none.
     triggers: Option<Box<trigger_state::Triggers>>,
     /// In a run that is a list of calls, it holds the messages and timers in place of the queue.
-    script: Option<Box<script::Script>>,
+    script: Option<Box<script::ScriptedCalls>>,
     /// Only a run with ordered links has it.
     order: Option<Box<ordered::Order>>,
 }

@@ -23,7 +23,7 @@ const MIN_WAIT_US: u64 = 1_000;
 
 /// The state of a run that is a list of calls.
 #[derive(Default)]
-pub(super) struct Script {
+pub(super) struct ScriptedCalls {
     /// By node.
     delays: Vec<Delays>,
     messages: Vec<Sent>,
@@ -68,7 +68,7 @@ enum Action {
     Request,
 }
 
-impl Script {
+impl ScriptedCalls {
     pub(super) fn keep_message(&mut self, at_us: u64, arrival: Arrival, bytes: Vec<u8>) {
         self.links.entry((arrival.from, arrival.to)).or_default().push(self.messages.len());
         self.messages.push(Sent {
@@ -128,14 +128,14 @@ fn name_in(label: &str) -> &str {
 impl Engine {
     /// Makes this a run of calls. `delays` has an item for each node.
     pub fn follow_calls(&mut self, delays: Vec<Delays>) {
-        self.script = Some(Box::new(Script { delays, ..Script::default() }));
+        self.script = Some(Box::new(ScriptedCalls { delays, ..ScriptedCalls::default() }));
     }
 
-    fn script(&self) -> &Script {
+    fn script(&self) -> &ScriptedCalls {
         self.script.as_ref().expect("only a scripted world makes calls")
     }
 
-    fn script_mut(&mut self) -> &mut Script {
+    fn script_mut(&mut self) -> &mut ScriptedCalls {
         self.script.as_mut().expect("only a scripted world makes calls")
     }
 
@@ -172,7 +172,8 @@ impl Engine {
                 Some((Action::Fire(index), at_us.clamp(due_us, latest_us).max(self.now_us)))
             }
             (Cause::Message(wanted), _) => {
-                let find = if self.order.is_some() { Script::next_message_like } else { Script::message_like };
+                let find =
+                    if self.order.is_some() { ScriptedCalls::next_message_like } else { ScriptedCalls::message_like };
                 let index = find(script, call.node, wanted)?;
                 let sent_us = script.messages[index].at_us;
                 let at_us = at_us.max(sent_us + MIN_WAIT_US);
@@ -261,7 +262,7 @@ impl Engine {
 
     /// Whether a message has been in flight for longer than its contract allows, so that it must have been lost.
     pub fn has_lost_a_message(&self) -> bool {
-        let Script { messages, delays, .. } = self.script();
+        let ScriptedCalls { messages, delays, .. } = self.script();
         let is_overdue = |sent: &Sent| self.now_us - sent.at_us > delays[sent.arrival.to.index()].max_message_us;
         messages.iter().any(|sent| !sent.has_arrived && is_overdue(sent))
     }

@@ -75,7 +75,7 @@ pub(crate) fn any_faults(draft: &mut Draft) {
     ];
     let kinds = allowed(&kinds);
     if !kinds.is_empty() {
-        let swarm = Swarm { mortal: system.crashing_nodes(), ..Swarm::of(system.size(), &kinds, until_ms) };
+        let swarm = Swarm { may_crash: system.crashing_nodes(), ..Swarm::of(system.size(), &kinds, until_ms) };
         let faults = swarm.draw(draft.random());
         draft.faults.extend(faults);
     }

@@ -193,7 +193,7 @@ fn real_processes_leave_conditions_on_nodes_and_deadlines_undecided() {
         .always("Of nodes", |state| state.node(n(1)).unwrap().heard.is_empty())
         .eventually("Later", |state| state.outputs().count() > 0);
     let client = tools::for_run("witness", simulation).real.client.unwrap()(None);
-    let sight = RealFact::Told(Bytes(sim::codec::save(&(sim::codec::save(&Noticed::Restart), "Restart"))));
+    let sight = RealFact::Output(Bytes(sim::codec::save(&(sim::codec::save(&Noticed::Restart), "Restart"))));
     let output = TimedRealFact { at_us: 9_000_000, clock_ms: 0, on_arrival: false, node: n(1), sight };
     let verdicts = |count| {
         Vec::from_iter(client.judge(&vec![output.clone(); count], &[]).into_iter().map(|(name, it)| (name, it.is_ok())))

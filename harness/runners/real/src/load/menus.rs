@@ -61,8 +61,8 @@ pub async fn run_menu_load(
     history.sort_by_key(|fact| fact.at_us);
     let times =
         |wanted: fn(&RealFact) -> bool| history.iter().filter(move |one| wanted(&one.sight)).map(|one| one.at_us);
-    let request_times_us = times(|sight| matches!(sight, RealFact::Asked(_)));
-    let output_times_us = times(|sight| matches!(sight, RealFact::Told(_)));
+    let request_times_us = times(|sight| matches!(sight, RealFact::Request(_)));
+    let output_times_us = times(|sight| matches!(sight, RealFact::Output(_)));
     let totals = format!(
         "{}, {}, {}",
         plural(request_times_us.clone().count() as u64, "request"),
@@ -159,7 +159,7 @@ fn check_history(
     if verdicts.is_empty() {
         return Verdict::Undecided(format!("no promise can be judged by this run ({totals}). Try fewer --kills."));
     }
-    if !history.iter().any(|fact| matches!(fact.sight, RealFact::Told(_))) {
+    if !history.iter().any(|fact| matches!(fact.sight, RealFact::Output(_))) {
         return Verdict::Undecided(format!(
             "no node has produced any output, so there is nothing to judge ({totals})."
         ));

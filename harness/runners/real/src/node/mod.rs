@@ -326,7 +326,7 @@ impl Node {
         let node = self.me.node;
         self.read_clocks(after_us, false);
         if self.gateway.is_none() {
-            self.report_fact(RealFact::Asked(request.clone()));
+            self.report_fact(RealFact::Request(request.clone()));
         }
         self.handle(|host, clocks, effects| {
             let input = host.put_input(request);
@@ -445,7 +445,7 @@ impl Node {
     fn deliver_output(&mut self, output: Bytes) {
         if self.gateway.is_none() || is_report_due(&mut self.output_reported_at) {
             self.reported_view = None;
-            self.report_fact(RealFact::Told(output.clone()));
+            self.report_fact(RealFact::Output(output.clone()));
         }
         let Some(gateway) = &mut self.gateway else { return };
         match gateway.client_node(&output) {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use csv::StringRecord;
-use xtask::system::files::{self, Route};
+use xtask::system::files::{self, ResolvedPath};
 
 use crate::submissions::handed_in::SCORES;
 
@@ -20,7 +20,7 @@ pub(super) struct KeptTable {
 
 /// Copies the file at `path` to a dated name beside it, if `table` lacks some of its marks.
 pub(super) fn keep_if_marks_are_lost(path: &Path, table: &str) -> io::Result<Option<KeptTable>> {
-    let Route { end, is_stream: false, .. } = Route::to_file(path)? else { return Ok(None) };
+    let ResolvedPath { end, is_stream: false, .. } = ResolvedPath::to_file(path)? else { return Ok(None) };
     let Ok(bytes) = intake::read_bytes(&end, SCORES) else { return Ok(None) };
     let names = lost_rows(
         &spreadsheet::text::decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned()),

@@ -12,7 +12,7 @@ use report::debug_text::fields;
 
 /// A run of two nodes and a client, written step by step.
 #[derive(Clone, Default)]
-struct Script {
+struct WrittenRun {
     events: Vec<Value>,
     messages: Vec<Value>,
     memories: [Vec<Value>; 2],
@@ -21,7 +21,7 @@ struct Script {
 
 const CLIENT: u16 = 2;
 
-impl Script {
+impl WrittenRun {
     fn message(&mut self, from: u16, to: u16, label: &str) -> usize {
         let id = self.messages.len();
         self.messages.push(json!({ "id": id, "from": from, "to": to, "nth": 1, "label": label, "sent_us": 0 }));
@@ -55,7 +55,7 @@ impl Script {
     }
 
     /// The messages of the steps that are chosen for many students.
-    fn chosen(&self, fault_free: &Script, from: usize) -> BTreeSet<(Suitability, String)> {
+    fn chosen(&self, fault_free: &WrittenRun, from: usize) -> BTreeSet<(Suitability, String)> {
         let run = self.run();
         let fault_free = fault_free.run();
         let label = |first: usize| run.message_of(&run.events[first]).expect("a message").label.clone();
@@ -71,7 +71,7 @@ fn only(suitability: Suitability, label: &str) -> BTreeSet<(Suitability, String)
 
 #[test]
 fn the_step_comes_after_the_fault_and_does_something() {
-    let before = Script::default().step((0, 1), "early", "1", "yes");
+    let before = WrittenRun::default().step((0, 1), "early", "1", "yes");
     let ignored = before.clone().step((0, 1), "ignored", "", "");
     assert_eq!(ignored.chosen(&before, 2), BTreeSet::new());
     assert_eq!(ignored.step((0, 1), "late", "", "yes").chosen(&before, 2), only(Suitability::Consequence, "late"));
@@ -79,7 +79,7 @@ fn the_step_comes_after_the_fault_and_does_something() {
 
 #[test]
 fn a_consequence_of_the_fault_goes_before_routine_and_that_before_a_request() {
-    let request = Script::default().step((CLIENT, 0), "request", "1", "yes");
+    let request = WrittenRun::default().step((CLIENT, 0), "request", "1", "yes");
     let fault_free = request.clone().step((0, 1), "routine", "3", "yes");
     let faulty = fault_free.clone().step((1, 0), "consequence", "9", "");
     assert_eq!(request.chosen(&fault_free, 0), only(Suitability::Request, "request"));
@@ -88,8 +88,8 @@ fn a_consequence_of_the_fault_goes_before_routine_and_that_before_a_request() {
 }
 
 /// n1 boots with the first state and has the second after a request. n2 then sends it a message for each of the others.
-fn after_a_request(states: &[(&str, &str)]) -> Script {
-    let mut script = Script::default();
+fn after_a_request(states: &[(&str, &str)]) -> WrittenRun {
+    let mut script = WrittenRun::default();
     script.memories[0].push(json!([-1, [states[0].1]]));
     let script = script.step((CLIENT, 0), states[1].0, states[1].1, "");
     states[2..].iter().fold(script, |script, (label, state)| script.step((1, 0), label, state, ""))
@@ -105,7 +105,7 @@ fn a_message_that_changes_the_state_as_a_request_does_is_passed_over_in_any_desi
         ["N { t: 0, is: A }", "N { t: 1, is: A }", "N { t: 2, is: A }", "N { t: 3, is: B }"],
     ] {
         let script = after_a_request(&Vec::from_iter(["boot", "request", "behind", "ahead"].into_iter().zip(states)));
-        assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "ahead"), "{states:?}");
+        assert_eq!(script.chosen(&WrittenRun::default(), 0), only(Suitability::Consequence, "ahead"), "{states:?}");
         assert_eq!(script.chosen(&script, 0), only(Suitability::Routine, "ahead"), "{states:?}");
     }
 }
@@ -114,7 +114,7 @@ fn a_message_that_changes_the_state_as_a_request_does_is_passed_over_in_any_desi
 fn where_the_state_follows_a_clock_the_new_time_comes_from_the_message() {
     let script = after_a_request(&[("boot", "at 0"), ("request", "at 130")]).step((CLIENT, 0), "request", "at 175", "");
     let script = script.step((1, 0), "id 240 at 150", "at 240", "").step((1, 0), "at 900", "at 900", "");
-    assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "at 900"));
+    assert_eq!(script.chosen(&WrittenRun::default(), 0), only(Suitability::Consequence, "at 900"));
 }
 
 #[test]
@@ -123,16 +123,16 @@ fn a_merge_is_not_generic_even_if_it_adds_as_much_as_a_request() {
         [("{n2: 4}", ["{n1: 0, n2: 3}", "{n1: 1, n2: 3}", "{n1: 1, n2: 4}"]), ("5", ["[]", "[5]", "[5, 5]"])]
     {
         let script = after_a_request(&Vec::from_iter(["boot", "request", label].into_iter().zip(states)));
-        assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, label));
+        assert_eq!(script.chosen(&WrittenRun::default(), 0), only(Suitability::Consequence, label));
     }
 }
 
 #[test]
 fn a_generic_step_is_asked_about_only_if_there_is_no_other() {
     let generic = after_a_request(&[("boot", "0"), ("request", "1"), ("behind", "2")]);
-    assert_eq!(generic.chosen(&Script::default(), 0), only(Suitability::Generic, "behind"));
-    let to_itself = Script::default().step((0, 0), "to itself", "7", "yes");
-    assert_eq!(to_itself.chosen(&Script::default(), 0), only(Suitability::FromItself, "to itself"));
+    assert_eq!(generic.chosen(&WrittenRun::default(), 0), only(Suitability::Generic, "behind"));
+    let to_itself = WrittenRun::default().step((0, 0), "to itself", "7", "yes");
+    assert_eq!(to_itself.chosen(&WrittenRun::default(), 0), only(Suitability::FromItself, "to itself"));
     for script in [generic, to_itself] {
         let script = script.step((1, 0), "rejected", "", "no");
         assert_eq!(script.chosen(&script, 0), only(Suitability::Routine, "rejected"));
@@ -141,25 +141,25 @@ fn a_generic_step_is_asked_about_only_if_there_is_no_other() {
 
 #[test]
 fn a_step_that_decides_something_goes_before_a_heartbeat() {
-    let mut script = Script::default().step((0, 1), "heartbeat", "", "yes").step((0, 1), "vote", "1", "yes");
+    let mut script = WrittenRun::default().step((0, 1), "heartbeat", "", "yes").step((0, 1), "vote", "1", "yes");
     script.events.push(json!({ "at_us": 2, "lane": 1, "kind": "note", "text": "follows", "step": 2 }));
-    assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "vote"));
+    assert_eq!(script.chosen(&WrittenRun::default(), 0), only(Suitability::Consequence, "vote"));
 }
 
 #[test]
 fn a_step_is_not_asked_about_if_the_sheet_would_show_its_twin() {
-    let script = Script::default().step((0, 1), "again", "1", "yes").step((0, 1), "again", "2", "yes");
+    let script = WrittenRun::default().step((0, 1), "again", "1", "yes").step((0, 1), "again", "2", "yes");
     let run = script.run();
-    let fault_free = Script::default().run();
+    let fault_free = WrittenRun::default().run();
     let first = |seed| choose(&run, &fault_free, 0, &mut HashRng::new(&[seed], "", "")).map(|(_, step)| step.first);
     assert!((0..30).all(|seed| first(seed) == Some(0)));
 }
 
 #[test]
 fn nobody_is_asked_about_the_code_of_the_course() {
-    let script = Script::default().step((0, 1), "to the server", "1", "yes").step((1, 0), "own", "", "yes");
-    let script = Script { is_n2_given: true, ..script };
-    assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "own"));
+    let script = WrittenRun::default().step((0, 1), "to the server", "1", "yes").step((1, 0), "own", "", "yes");
+    let script = WrittenRun { is_n2_given: true, ..script };
+    assert_eq!(script.chosen(&WrittenRun::default(), 0), only(Suitability::Consequence, "own"));
     let held = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../harness/engine/render/src/page/held.rs");
     assert!(std::fs::read_to_string(held).expect("it is there").contains(GIVEN), "the remark has other words");
 }
@@ -167,10 +167,10 @@ fn nobody_is_asked_about_the_code_of_the_course() {
 #[test]
 fn the_sheet_of_a_student_does_not_depend_on_what_the_step_does() {
     let sheets = |memory: &str, reply: &str, token: &str| {
-        let script = Script::default().step((0, 1), "<i>first", "<u>old", "").step((0, 1), "second", memory, reply);
+        let script = WrittenRun::default().step((0, 1), "<i>first", "<u>old", "").step((0, 1), "second", memory, reply);
         let run = script.step((0, 1), reply, "", "").run();
         let (_, step) =
-            choose(&run, &Script::default().run(), 1, &mut HashRng::new(&[], "", "")).expect("it has a step");
+            choose(&run, &WrittenRun::default().run(), 1, &mut HashRng::new(&[], "", "")).expect("it has a step");
         let answer = Answer { token: token.to_owned(), ..Answer::default() };
         let asked = Ok(QuestionAndKey::new(&answer, &run, &step, &set(PART)));
         let student = Student { name: "<b>ada".to_owned(), sheets: vec![Sheet { exercise: "raft".to_owned(), asked }] };
@@ -226,7 +226,7 @@ fn breaking(token: &str, promises: &[&str]) -> Answer {
     let broken = Some(PromiseViolation { happened, expected, actual, event: 0, token: String::new() });
     let judged =
         |name: &&str| PromiseResult { name: (*name).to_owned(), words: (*name).to_owned(), broken: broken.clone() };
-    let run = Script::default().step((0, 1), "ask", "1", "yes").json();
+    let run = WrittenRun::default().step((0, 1), "ask", "1", "yes").json();
     Answer { run, token: token.to_owned(), promises: promises.iter().map(judged).collect(), ..Answer::default() }
 }
 
@@ -263,13 +263,13 @@ fn a_question_stays_if_a_later_run_hangs() {
     let hangs = NoQuestion::Stops("no answer".to_owned());
     let kept = key(&[Ok(breaking("first", &[])), Err(hangs.clone())], &set("")).expect("a question");
     assert!(kept.token == "first" && kept.notes[0].contains("it hangs"), "{kept:?}");
-    let idle = Answer { run: Script::default().json(), ..Answer::default() };
+    let idle = Answer { run: WrittenRun::default().json(), ..Answer::default() };
     assert_eq!(key(&[Ok(idle), Err(hangs.clone())], &set("")).err(), Some(hangs));
 }
 
 #[test]
 fn states_count_only_if_the_events_are_those_of_the_judge() {
-    let script = |memory: &str, reply: &str| Script::default().step((0, 1), "ask", memory, reply);
+    let script = |memory: &str, reply: &str| WrittenRun::default().step((0, 1), "ask", memory, reply);
     let with = |said: &str| script("", "yes").run().with_states(said.as_bytes());
     let run = with(&script("seen", "forged").json()).expect("it is the same run");
     assert_eq!((run.nodes[1].memory.before(1), run.messages[1].label.as_str()), ("seen".to_owned(), "yes"));
@@ -297,7 +297,8 @@ fn moves_are_allowed_and_in_order_and_depend_on_student_and_seed_only() {
     let nodes = [node(&["crash", "restart", "partition", "heal", "ask"]), node(&["ask"])];
     let moves = |seed: u64, student: &str| {
         let rng = &mut HashRng::new(&[seed], student, "raft");
-        let (request, fault) = moves::fault_free(&nodes, true, rng).with_fault(&nodes, &Script::default().run(), rng);
+        let (request, fault) =
+            moves::fault_free(&nodes, true, rng).with_fault(&nodes, &WrittenRun::default().run(), rng);
         assert_eq!(request.moves[fault.expect("n1 may crash")].act, Act::Crash { node: 0 });
         assert_eq!(report::play::validate_moves(&request.moves), Ok(()));
         request.to_json()

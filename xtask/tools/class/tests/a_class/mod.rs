@@ -227,7 +227,7 @@ pub fn hostile_class() -> ClassReport {
             exercise("flaky_rpc", HOSTILE, vec![check, panicked], String::new()),
             exercise("raft", "Raft", Vec::new(), HOSTILE.to_owned()),
         ];
-        exercises[0].notes.push(HOSTILE.to_owned());
+        exercises[0].notes.push(HOSTILE.into());
         let chapter = ChapterResult { id: "ch01".to_owned(), title: HOSTILE.to_owned(), passed: false, exercises };
         let mut graded = graded(name, vec![chapter], Vec::new());
         graded.notes = vec![HOSTILE.to_owned(), "x".repeat(100_000)];

@@ -134,7 +134,7 @@ fn wrongly_refused(entry: &Entry, refused: &NotGraded) -> Option<String> {
 
 fn told(graded: &Graded, result: &ExerciseResult) -> String {
     let checks = result.checks.iter().map(|check| format!("{} {}\n", check.message, check.printed));
-    let notes = graded.notes.iter().chain(&result.notes).map(|note| format!("{note}\n"));
+    let notes = graded.notes.iter().chain(result.notes.iter().map(|note| &note.text)).map(|note| format!("{note}\n"));
     format!("{}\n{}{}", result.compiler, checks.collect::<String>(), notes.collect::<String>())
 }
 

@@ -1,6 +1,6 @@
 //! Every correct program of the course compiles with probes, and a mutant of every exercise replays to its verdict.
 
-use debugger::copy::{Copy, Level};
+use debugger::copy::{Level, ProbedCopy};
 use xtask::Context;
 use xtask::author::prove::specimen::{self, Kind};
 use xtask::build::guest::{self, Guest};
@@ -13,7 +13,7 @@ use crate::Planted;
 #[ignore = "full tier: compiles every solution and variant"]
 fn every_solution_and_variant_compiles_with_its_values() {
     let context = Context::load().unwrap().plain();
-    let mut open: Vec<(Guest, Copy)> = Vec::new();
+    let mut open: Vec<(Guest, ProbedCopy)> = Vec::new();
     for (chapter, exercise) in
         context.course.chapters.iter().flat_map(|it| it.exercises.iter().map(move |one| (it, one)))
     {
@@ -21,7 +21,7 @@ fn every_solution_and_variant_compiles_with_its_values() {
         let correct = specimens.into_iter().filter(|it| matches!(it.kind, Kind::Solution | Kind::Variant(_)));
         for specimen in correct.filter(|_| exercise.has_a_file()) {
             let Guest { name, file, .. } = &specimen.guest;
-            let copy = Copy::of(
+            let copy = ProbedCopy::of(
                 &context.root,
                 &[file.clone(), file.with_extension("")],
                 context.scratch().join("probed").join(name),
@@ -36,7 +36,7 @@ fn every_solution_and_variant_compiles_with_its_values() {
         assert!(maps.iter().all(|map| !map.probes.is_empty()));
         let guests = open.iter().map(|(guest, _)| guest.clone()).collect();
         let built = guest::build(&context, &meter, &BuildLock::take(&context, &meter), "probed", guests, &[]).unwrap();
-        let repair = |((guest, mut copy), map): ((Guest, Copy), _)| {
+        let repair = |((guest, mut copy), map): ((Guest, ProbedCopy), _)| {
             let messages = built.refused.get(&guest.name)?;
             assert!(copy.give_way_to(messages, &map) && copy.level == Level::Values, "{}:\n{messages}", guest.name);
             Some((guest, copy))

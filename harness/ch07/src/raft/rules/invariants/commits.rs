@@ -78,6 +78,7 @@ impl Invariants {
             )),
             _ => Ok(()),
         }
+        .map_err(|violation| violation.with_subject((node, index, command)))
     }
 
     /// State machine safety (§5.4.3): all nodes apply the same command at an index.
@@ -92,6 +93,7 @@ impl Invariants {
             format!("{} but {first} had already been applied there", applied_in_words(node, *index, *command)),
             format!("{first}: every node must apply the same command at index {index}"),
             command.to_string(),
-        ))
+        )
+        .with_subject((node, index, command)))
     }
 }

@@ -96,7 +96,7 @@ pub(super) fn applies_in_order(step: &Step<'_>) -> Verdict {
             let happened = format!("{} {problem}", applied_in_words(*node, *index, *command));
             let applied = if last == 0 { "nothing".to_owned() } else { format!("up to index {last}") };
             let actual = format!("it had applied {applied} since it booted; its log is {}", view.log);
-            return Err(Violation::of(title, happened, expected, actual));
+            return Err(Violation::of(title, happened, expected, actual).with_subject((node, index, command)));
         }
         last = *index;
     }

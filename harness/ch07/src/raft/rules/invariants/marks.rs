@@ -2,7 +2,7 @@
 //!
 //! Invariants are checked when a handler has ended, so by default the focus is the message or the timer that began
 //! the handler. If the violation is about a command that the handler applied, the focus moves to that output
-//! (`Fact::Told`).
+//! (`Fact::Output`).
 
 use explore::{Verdict, Violation};
 use harness::processes::{Fact, History, Monitor, TimedFact};
@@ -18,9 +18,8 @@ pub(super) fn applied_in_words(node: NodeId, index: Index, command: Command) -> 
 
 /// Whether this fact is the output that the violation is about.
 pub(super) fn is_about<X: Elected>(violation: &Violation, node: NodeId, fact: &Fact<X>) -> bool {
-    let Fact::Told(output) = fact else { return false };
-    X::applied(output)
-        .is_some_and(|(index, command)| violation.happened.starts_with(&applied_in_words(node, index, command)))
+    let Fact::Output(output) = fact else { return false };
+    X::applied(output).is_some_and(|(index, command)| violation.is_about((node, index, command)))
 }
 
 /// The outputs of the handler after which a view has broken a rule, from the last to the first.
@@ -31,7 +30,7 @@ pub fn outputs_before<'a, X: Elected>(
     let is_marked =
         |observed: &TimedFact<X>| matches!(observed.fact, Fact::Shows(_)) && Some(observed.event) == violation.focus;
     let before = &history.facts[..history.facts.iter().position(is_marked).unwrap_or(0)];
-    before.iter().rev().take_while(|observed| matches!(observed.fact, Fact::Told(_)))
+    before.iter().rev().take_while(|observed| matches!(observed.fact, Fact::Output(_)))
 }
 
 /// Judges a run by a rule that includes invariants. If the violation is about an applied command, the diagram

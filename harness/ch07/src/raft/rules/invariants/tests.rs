@@ -1,5 +1,5 @@
 //! Tests of Raft's invariants on short lists of facts. `Fact::Shows` is a node's state after a handler,
-//! `Fact::Told` an output, and `Fact::Interrupted` a crash within a handler. `View::UNBORN` is a node's initial
+//! `Fact::Output` an output, and `Fact::Interrupted` a crash within a handler. `View::UNBORN` is a node's initial
 //! state.
 
 use sim::EventId;
@@ -39,7 +39,7 @@ fn a_command_that_is_applied_too_early_is_marked_at_its_output() {
     let command = Command(7);
     let log = Log { entries: vec![Entry { term: 1, command: Some(command) }], ..Log::default() };
     let facts: [Fact<Consensus>; 2] =
-        [Fact::Told(Output::Applied { index: 1, command }), Fact::Shows(View { term: 1, log, ..View::UNBORN })];
+        [Fact::Output(Output::Applied { index: 1, command }), Fact::Shows(View { term: 1, log, ..View::UNBORN })];
     let history: Vec<_> =
         facts.iter().zip(0..).map(|(fact, event)| Seen { at_us: 0, node, event: EventId(event), fact }).collect();
 

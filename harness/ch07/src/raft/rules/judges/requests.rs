@@ -1,6 +1,6 @@
 //! The rules for a Raft node's answer to a client's command: a leader appends it, and any other node refuses it.
 //!
-//! `reigns` lists the periods in which a node led. `Fact::Told` is a node's output, and `Fact::Shows` its state after a
+//! `reigns` lists the periods in which a node led. `Fact::Output` is a node's output, and `Fact::Shows` its state after a
 //! handler.
 
 use std::collections::BTreeMap;
@@ -104,7 +104,7 @@ pub fn refusals_stand<X: Elected>(history: &History<X>, _: &mut Evidence) -> Ver
     let mut searched = vec![None; history.run.nodes];
     for observed in &history.facts {
         let view = match &observed.fact {
-            Fact::Told(output) => {
+            Fact::Output(output) => {
                 if let Some((command, _)) = X::refused(output) {
                     refused.insert((observed.node, command), observed.event);
                     searched[observed.node.index()] = None;

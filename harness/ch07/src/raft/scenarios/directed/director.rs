@@ -13,7 +13,7 @@ use super::plots::{Cue, Faults, REPLICATION_MS};
 use crate::raft::contract::{Command, ELECTION_MS, MAX_BUSY_MS, MAX_CRASHES, MAX_DELAY_MS, Output, Role};
 use crate::raft::invariants::{Invariant, Invariants};
 use crate::raft::names;
-use crate::raft::world::{Consensus, View, most_messages};
+use crate::raft::world::{Consensus, View, max_messages};
 
 /// Less than the contract allows. That leaves room for blank entries, and for the commands of [`Cue::AwaitProgress`].
 const MAX_COMMANDS: u32 = 130;
@@ -46,7 +46,7 @@ pub fn direct(
     effects: &Effects,
     world: &mut World<Consensus>,
 ) -> Verdict {
-    world.allow_messages(most_messages(MAX_BUSY_MS));
+    world.allow_messages(max_messages(MAX_BUSY_MS));
     let nodes = world.nodes().count();
     let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::CrashOnSync(..)));
     // `OneVote` is not checked if a crash may interrupt a handler. `Invariant::all` says why.
@@ -445,7 +445,7 @@ impl Director<'_> {
         let fact: Fact<Consensus> = match happening.what {
             What::Output(output @ Output::Applied { command, .. }) => {
                 self.applied[node.index()] = Some(command);
-                Fact::Told(output)
+                Fact::Output(output)
             }
             What::Crashed => {
                 self.stable_from_ms = self.stable_from_ms.max(happening.at_ms());

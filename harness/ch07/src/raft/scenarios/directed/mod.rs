@@ -137,7 +137,7 @@ impl Cluster for DirectedRun {
     type Protocol = Consensus;
     type Setup = usize;
     type Entry = Cue;
-    type Seen = Verdict;
+    type History = Verdict;
 
     fn setup(&self, plot: &Plot, seed: Seed) -> sim::Setup {
         sim::Setup { clients: vec!["clients".to_owned()], ..sim::Setup::of(seed, plot.setup) }

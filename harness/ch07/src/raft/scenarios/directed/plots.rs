@@ -6,14 +6,14 @@
 
 use std::fmt;
 
-use explore::Plan;
+use explore::Schedule;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{NodeId, Pick, Random, Seed};
 
 /// The number of nodes, and the cues. Any list of cues is within the contract, so a plot can be shrunk.
-pub type Plot = Plan<usize, Cue>;
+pub type Plot = Schedule<usize, Cue>;
 
 /// For how long [`Cue::AwaitReplication`] waits, in milliseconds.
 pub const REPLICATION_MS: u64 = 500;

@@ -1,13 +1,13 @@
 //! Keeps a list of calls to [ordered links](crate::World::order_links). A message arrives only if all earlier ones of its
 //! link have arrived or may be lost, and those never arrive afterwards.
 
-use super::{Action, MIN_WAIT_US, Script};
+use super::{Action, MIN_WAIT_US, ScriptedCalls};
 use crate::calls;
 use crate::engine::{Engine, lane};
 use crate::node_id::NodeId;
 use crate::trace::Tone;
 
-impl Script {
+impl ScriptedCalls {
     /// The indices of the messages of a link that come after the last one that has arrived.
     fn ahead(&self, from: NodeId, to: NodeId) -> &[usize] {
         let all = self.links.get(&(from, to)).map_or(&[][..], Vec::as_slice);

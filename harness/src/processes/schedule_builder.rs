@@ -1,7 +1,7 @@
 //! Builds a schedule, which is the list of requests and faults of one simulated run, in the order of time.
 //!
 //! The contract of an exercise limits each run: its length, the requests and crashes of a node, and the error of a wall
-//! clock. A [`Script`] counts how much of these [`Limits`] is used up, and reduces or drops whatever would exceed them.
+//! clock. A [`ScheduleBuilder`] counts how much of these [`Limits`] is used up, and reduces or drops whatever would exceed them.
 //! So a random scenario can't fail correct code by going too far.
 
 use rand::RngExt;
@@ -17,7 +17,7 @@ use super::workload::{Schedule, Workload};
 /// The reading of a correct wall clock when a run begins, in milliseconds.
 pub const WALL_START_MS: i64 = (WALL_START_US / 1_000) as i64;
 
-/// How much time [`Script::finish`] needs at the end of a run: a millisecond each to the last requests, to the end of
+/// How much time [`ScheduleBuilder::finish`] needs at the end of a run: a millisecond each to the last requests, to the end of
 /// all faults, and to the end of the run.
 const FINISH_MS: u64 = 3;
 
@@ -51,7 +51,7 @@ impl Limits {
     }
 }
 
-/// A workload whose schedules a [`Script`] builds.
+/// A workload whose schedules a [`ScheduleBuilder`] builds.
 pub trait Limited: Workload<Extra = ()> {
     /// The limits of every run.
     const LIMITS: Limits;
@@ -83,9 +83,9 @@ enum Network {
 
 /// A schedule that is being built. Whatever would go beyond a limit is made smaller, or left out.
 ///
-/// It has a time, which begins at zero. Requests and faults happen at that time, and [`wait`](Script::wait) moves it
+/// It has a time, which begins at zero. Requests and faults happen at that time, and [`wait`](ScheduleBuilder::wait) moves it
 /// on.
-pub struct Script<'a, X: Limited> {
+pub struct ScheduleBuilder<'a, X: Limited> {
     /// Where everything random about the schedule comes from.
     pub random: &'a mut Random,
     /// The node that most things happen to.
@@ -97,12 +97,19 @@ pub struct Script<'a, X: Limited> {
     entries: Vec<Entry<X::Ask>>,
 }
 
-impl<'a, X: Limited> Script<'a, X> {
+impl<'a, X: Limited> ScheduleBuilder<'a, X> {
     /// An empty schedule for this many nodes. It is mostly about the first node or the last.
     pub fn new(random: &'a mut Random, nodes: usize) -> Self {
         let any_index = random.random_range(0..nodes);
         let node = NodeId::new(random.pick(&[0, nodes - 1, any_index]));
-        Script { random, node, loses_all: false, now_ms: 0, used: vec![Used::default(); nodes], entries: Vec::new() }
+        ScheduleBuilder {
+            random,
+            node,
+            loses_all: false,
+            now_ms: 0,
+            used: vec![Used::default(); nodes],
+            entries: Vec::new(),
+        }
     }
 
     /// All nodes.
@@ -110,7 +117,7 @@ impl<'a, X: Limited> Script<'a, X> {
         (0..self.used.len()).map(NodeId::new).collect()
     }
 
-    /// All nodes but [`node`](Script::node).
+    /// All nodes but [`node`](ScheduleBuilder::node).
     pub fn others(&self) -> Vec<NodeId> {
         self.nodes().into_iter().filter(|other| *other != self.node).collect()
     }
@@ -132,7 +139,7 @@ impl<'a, X: Limited> Script<'a, X> {
         fits
     }
 
-    /// Asks the [node](Script::node) this many times, and waits for the last of these requests.
+    /// Asks the [node](ScheduleBuilder::node) this many times, and waits for the last of these requests.
     pub fn ask_repeatedly(&mut self, ask: X::Ask, times: u64, every_ms: u64) {
         let in_time = (X::LIMITS.run_ms - FINISH_MS - self.now_ms).checked_div(every_ms).unwrap_or(times);
         let times = self.admit(self.node, &ask, times.min(in_time));
@@ -201,7 +208,7 @@ impl<'a, X: Limited> Script<'a, X> {
         }
     }
 
-    /// The sum of the jumps back of the [node](Script::node)'s wall clock, in milliseconds. Jumps ahead don't reduce
+    /// The sum of the jumps back of the [node](ScheduleBuilder::node)'s wall clock, in milliseconds. Jumps ahead don't reduce
     /// it.
     pub fn behind_ms(&self) -> i64 {
         let Used { ahead_ms, offset_ms, .. } = self.used[self.node.index()];

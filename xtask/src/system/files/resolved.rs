@@ -9,7 +9,7 @@ const MAX_LINKS: usize = 40;
 
 /// The way from a path to the file or folder that it names.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Route {
+pub struct ResolvedPath {
     /// The absolute path of what is named, without links, `.` and `..`.
     pub end: PathBuf,
     /// The absolute path of each link on the way.
@@ -18,19 +18,19 @@ pub struct Route {
     pub is_stream: bool,
 }
 
-impl Route {
+impl ResolvedPath {
     /// Follows `path`. Unlike [`fs::canonicalize`], this goes on where files and folders are missing.
     ///
     /// # Errors
     /// If links form a loop, if a file is where a folder should be, or if a folder may not be entered.
-    pub fn of(path: &Path) -> io::Result<Route> {
+    pub fn of(path: &Path) -> io::Result<ResolvedPath> {
         // The system follows the path first, so a link that it forbids is not followed here either.
         let is_special = match fs::metadata(path) {
             Ok(there) => !there.is_file() && !there.is_dir(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => false,
             Err(error) => return Err(error),
         };
-        let mut route = Route { end: PathBuf::new(), links: Vec::new(), is_stream: false };
+        let mut route = ResolvedPath { end: PathBuf::new(), links: Vec::new(), is_stream: false };
         route.follow(&path::absolute(path)?)?;
         route.is_stream = is_special || route.links.iter().chain([&route.end]).any(|step| is_descriptor(step));
         Ok(route)
@@ -39,12 +39,12 @@ impl Route {
     /// Follows a path that is to be written as a file.
     ///
     /// # Errors
-    /// Those of [`Route::of`], or if the path names a folder.
-    pub fn to_file(path: &Path) -> io::Result<Route> {
+    /// Those of [`ResolvedPath::of`], or if the path names a folder.
+    pub fn to_file(path: &Path) -> io::Result<ResolvedPath> {
         if path.is_dir() || path.to_string_lossy().ends_with(path::is_separator) {
             return Err(io::Error::new(io::ErrorKind::IsADirectory, "it names a folder"));
         }
-        Route::of(path)
+        ResolvedPath::of(path)
     }
 
     fn follow(&mut self, path: &Path) -> io::Result<()> {
@@ -80,7 +80,7 @@ fn is_descriptor(path: &Path) -> bool {
     path.parent().is_some_and(is_list) && !path.is_dir()
 }
 
-/// Writes into a [stream](Route::is_stream).
+/// Writes into a [stream](ResolvedPath::is_stream).
 pub(super) fn write_to_stream(path: &Path, bytes: &[u8]) -> io::Result<()> {
     // Opened again, a file would have a position of its own, and what is printed next would overwrite these bytes.
     if is_standard_output(path) {

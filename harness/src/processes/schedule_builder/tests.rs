@@ -1,4 +1,4 @@
-//! Tests that a [`Script`] keeps the schedule that it builds within the limits of a contract.
+//! Tests that a [`ScheduleBuilder`] keeps the schedule that it builds within the limits of a contract.
 //!
 //! The *load* of a request is the amount of work that it asks for, such as a number of ids. Each node has a limit for
 //! the sum of its loads.
@@ -49,9 +49,9 @@ impl Limited for Weights {
 
 /// The schedule that `write` builds, given the script's main node. A millisecond after that, each node that is still
 /// within its limits gets a last request of load 1.
-fn script(nodes: usize, write: impl FnOnce(&mut Script<'_, Weights>, NodeId)) -> Schedule<Weights> {
+fn script(nodes: usize, write: impl FnOnce(&mut ScheduleBuilder<'_, Weights>, NodeId)) -> Schedule<Weights> {
     let mut random = Seed::new(1).stream("script");
-    let mut script = Script::new(&mut random, nodes);
+    let mut script = ScheduleBuilder::new(&mut random, nodes);
     let node = script.node;
     write(&mut script, node);
     script.finish(1)

@@ -103,6 +103,7 @@ fn table() -> Vec<Check<Fleet>> {
 
         promise(NO_TRACE, load::no_trace, &[load::GIVEN_UP])
             .random("slow_answers", runs(1), |draw| given_up(draw, GivenUp::SlowAnswers))
+            .scripted("given_up_early", runs(1), shares::given_up_early)
             .extreme("given_up_at_once", 1, |draw, _| shares::given_up_at_once(draw)),
 
         promise(EJECTION, health::ejected, &[health::EJECTED])

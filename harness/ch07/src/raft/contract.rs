@@ -69,7 +69,7 @@ pub const MESSAGES_PER_S: u64 = 1_000;
 /// - Any other node must output [`Output::NotLeader`] in that same handler, and must never append that command itself.
 ///   In a stable cluster, the refusal must name the leader.
 /// - Once the leader has appended a command, every node must apply it ([`Output::Applied`]) within [`APPLY_MS`] ms, as
-///   long as at most one message on a link is lost.
+///   long as each link loses at most one message each way.
 /// - A node must apply the commands in its log in order, starting from the first entry. It must apply each one once,
 ///   and skip none.
 /// - If two logs have an entry of the same term at the same index, they must be identical up to that index.

@@ -43,6 +43,8 @@ const WRONG: &[(&str, &str)] = &[
     ("fenced_lock", SOLUTION),
     ("fenced_lock", "cautious"),
     ("fenced_lock", "journal"),
+    // It resends entries only after 250 ms, which is too late if a link loses one message each way.
+    ("raft_snapshot", "together"),
 ];
 
 /// The name of a solution among the programs of its exercise.

@@ -204,9 +204,18 @@ pub enum GivenUp {
 /// A caller gives up before any other task has run. Finds a balancer in which a task counts the attempt, and only the
 /// caller would report its end.
 pub fn given_up_at_once(draw: &mut Draw) -> Schedule {
+    one_call_is_given_up(draw, 0)
+}
+
+/// A caller gives up before the fastest answer, so a call is given up whichever instances the balancer prefers.
+pub fn given_up_early(draw: &mut Draw) -> Schedule {
+    one_call_is_given_up(draw, 12)
+}
+
+fn one_call_is_given_up(draw: &mut Draw, after_ms: u64) -> Schedule {
     const INSTANCES: u32 = 3;
     const EVERY_MS: u64 = 20;
-    let dropped = Entry::Calls { from_ms: START_MS, count: 1, every_ms: 0, give_up_after_ms: Some(0) };
+    let dropped = Entry::Calls { from_ms: START_MS, count: 1, every_ms: 0, give_up_after_ms: Some(after_ms) };
     let sample = calls(sample_calls(INSTANCES) + 1).every_ms(EVERY_MS).starting_at_ms(START_MS + 1_000);
     explore::Schedule { setup: setup_with_instances(draw, INSTANCES), entries: vec![dropped, sample] }
 }

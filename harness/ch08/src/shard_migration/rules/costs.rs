@@ -1,7 +1,7 @@
 //! The limits on the cost of moving shards: the messages between groups, and the bytes that stay on their disks.
 //!
-//! Both limits are computed from the inputs (`Asked`) and answers (`Told`) of a run. An `Input::News` tells a group of
-//! all assignments so far.
+//! Both limits are computed from the inputs (`Request`) and answers (`Output`) of a run. An `Input::News` tells a group
+//! of all assignments so far.
 //!
 //! The term *assignment* is defined in `shard_migration/mod.rs`.
 

@@ -1,6 +1,6 @@
 //! Tracks which group serves which shard, and checks that a shard has at most one server, and in the end the right one.
 //!
-//! The monitors here read the facts of a run one by one: inputs (`Asked`), answers (`Told`), and the shards that a
+//! The monitors here read the facts of a run one by one: inputs (`Request`), answers (`Output`), and the shards that a
 //! group serves after a handler (`Shows`). An `Input::News` tells a group of the controller's assignments.
 //!
 //! The term *assignment* is defined in `shard_migration/mod.rs`.
@@ -177,7 +177,12 @@ impl Groups {
                     if view.serves(shard) && known > settled && self.assignments[known - 1].owner(shard) == *node {
                         if *settled == 0 || self.assignments[*settled - 1].owner(shard) != *node {
                             // The shard has a new owner, and not just a new assignment to the same one.
-                            *began = [began[1], *known];
+                            // If it has been the owner twice since then, it may hold the shard by the first of these.
+                            let is_its = |assignment: &Assignment<NodeId>| assignment.owner(shard) == *node;
+                            let others = self.assignments[began[1]..].iter().take_while(|it| !is_its(it)).count();
+                            let first = began[1] + others;
+                            let is_direct = self.assignments[first..*known].iter().all(is_its);
+                            *began = [began[1], if is_direct { *known } else { first + 1 }];
                         }
                         *settled = *known;
                     }

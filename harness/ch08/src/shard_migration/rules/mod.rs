@@ -1,7 +1,7 @@
 //! The rules of shard migration. Each reads the history of a run, and returns a violation if its promise is broken.
 //!
-//! The facts of a history are inputs (`Asked`), answers (`Told`), crashes, and the shards that a group serves after a
-//! handler (`Shows`). A rule also counts evidence.
+//! The facts of a history are inputs (`Request`), answers (`Output`), crashes, and the shards that a group serves after
+//! a handler (`Shows`). A rule also counts evidence.
 
 mod availability;
 mod costs;

@@ -1,6 +1,6 @@
 //! The rule for `NotMine`, the answer with which a group redirects a client to the owner of a shard.
 //!
-//! The rule walks through the inputs (`Asked`) and answers (`Told`) of a run. An `Input::News` tells a group of the
+//! The rule walks through the inputs (`Request`) and answers (`Output`) of a run. An `Input::News` tells a group of the
 //! controller's assignments.
 //!
 //! The term *assignment* is defined in `shard_migration/mod.rs`.

@@ -313,7 +313,7 @@ impl Node {
             context.send(node, Message::Lead { term, state, before, entries, commit, at_ms: now_ms });
             if lacks {
                 let known = self.others.get_mut(&node).expect("it is another node");
-                (known.again_ms, known.sent) = (now_ms + if sends { 250 } else { 40 }, last);
+                (known.again_ms, known.sent) = (now_ms + if sends { 200 } else { 40 }, last);
             }
         }
     }

@@ -302,7 +302,7 @@ impl BoundPromise {
             }
         }
         let whole = matches!(task, CheckTask::Replay(_));
-        let context = tell::Context { whole, ..tell::Context::of(exercise, medium) };
+        let context = tell::Context { whole, ..exercise.story_context(medium) };
         let schedules = check_run.schedules;
         let note = check_run.note.take();
         let reported = memory::with_room_to_draw(|| {

@@ -24,7 +24,6 @@ pub mod node_table;
 pub mod table;
 #[cfg(test)]
 mod tests;
-mod titles;
 mod triggered_runs;
 pub mod value_table;
 pub(crate) mod values;
@@ -33,6 +32,6 @@ pub use crate::examine::CheckTask;
 pub use crate::promise::numbering::Generated;
 pub use crate::promise::scenario::{Cases, Draw, Scenario, Usual};
 pub use crate::promise::world::World;
+pub use crate::titles::{ChapterTitles, Titles};
 pub use bound_promise::BoundPromise;
 pub use definition::{Exercise, Figure, Named};
-pub use titles::{ChapterTitles, Titles};

@@ -217,7 +217,7 @@ fn grade_check(
     });
     let reported = match &short {
         Some(short) => {
-            let told = tell::with_short_story(reported.result, &tell::Context::of(exercise, medium), short);
+            let told = tell::with_short_story(reported.result, &exercise.story_context(medium), short);
             CheckReport { note: reported.note.or(told.note), ..told }
         }
         None => reported,

@@ -65,6 +65,7 @@ pub mod short_run;
 pub mod simulation;
 pub mod stories;
 pub mod tell;
+mod titles;
 mod virtual_time;
 
 #[doc(hidden)]

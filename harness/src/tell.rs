@@ -13,11 +13,11 @@ use sim::{EventId, Kind, Lane, Tone, Trace};
 
 use self::drawings::Subject;
 use self::mentions::earlier_events;
-use crate::exercise::{Exercise, Titles};
 use crate::short_run::ShortRun;
 use crate::short_run::other_breach::OtherBreach;
 use crate::short_run::script::Breach;
 use crate::stories::{REPLAY_COMMAND, Stories};
+use crate::titles::Titles;
 
 pub(crate) mod drawings;
 pub(crate) mod fault_events;
@@ -39,12 +39,6 @@ pub struct Context<'a> {
     pub whole: bool,
     /// How the story is presented.
     pub medium: Medium<'a>,
-}
-
-impl<'a> Context<'a> {
-    pub(crate) fn of(exercise: &Exercise, medium: Medium<'a>) -> Self {
-        Context { chapter: exercise.chapter, exercise: exercise.id, titles: exercise.titles, whole: false, medium }
-    }
 }
 
 /// How a story is presented. No verdict depends on it.

@@ -57,7 +57,7 @@ impl Exercise {
     ) -> Option<CheckResult> {
         let token = result.replay.as_ref().filter(|_| self.has_short_runs(result.status))?;
         let short = self.short_run(&self.resolve(token.parse().ok()?), on_progress)?;
-        Some(tell::with_short_story(result.clone(), &tell::Context::of(self, medium), &short).result)
+        Some(tell::with_short_story(result.clone(), &self.story_context(medium), &short).result)
     }
 
     /// The first other invariant that is broken in the run of a promise's failure.

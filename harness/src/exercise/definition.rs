@@ -4,10 +4,11 @@ use explore::{Failure, Outcome, SearchEngine, Token, TokenError};
 use report::ungraded::{Request, Response};
 
 use super::bound_promise::{BoundPromise, Search};
-use super::titles::{ChapterTitles, Titles};
 use crate::processes::playable::Playable;
 use crate::real::{RealRunSpec, Store};
 use crate::serve::Service;
+use crate::tell;
+use crate::titles::{ChapterTitles, Titles};
 
 /// The name of an exercise, and the function that makes it. A program may know thousands of exercises, and is asked for
 /// one.
@@ -54,6 +55,11 @@ impl Exercise {
     pub fn with_titles(self, chapter: ChapterTitles) -> Self {
         let titles = Titles { exercise: self.id, chapter };
         Exercise { titles, real: RealRunSpec { titles, ..self.real }, ..self }
+    }
+
+    /// What a story about this exercise needs to know.
+    pub(crate) fn story_context<'a>(&self, medium: tell::Medium<'a>) -> tell::Context<'a> {
+        tell::Context { chapter: self.chapter, exercise: self.id, titles: self.titles, whole: false, medium }
     }
 
     /// Puts checks of plain functions before those of the world. A check that tests promises of both kinds stands in

@@ -83,6 +83,10 @@ impl<X: Workload> Cluster for Clients<X> {
         super::lowering::lowered::<X>(schedule.clone(), number)
     }
 
+    fn request_of(&self, entry: &Entry<X::Ask>) -> Option<(u64, sim::Lane)> {
+        if let Entry::Ask { node, at_ms, .. } = entry { Some((*at_ms, (*node).into())) } else { None }
+    }
+
     fn start_ms(&self, entry: &Entry<X::Ask>) -> Option<u64> {
         super::lowering::start_ms(entry)
     }

@@ -88,6 +88,11 @@ pub trait Cluster: Send + Sync + 'static {
         None
     }
 
+    /// When an entry makes a request, in milliseconds, and on which lane. A story draws that event.
+    fn request_of(&self, _entry: &Self::Entry) -> Option<(u64, Lane)> {
+        None
+    }
+
     /// The actual effect of an entry in this run, if that is not what its own text says.
     fn resolved(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<Resolved> {
         None
@@ -170,6 +175,10 @@ impl<C: Cluster> world::World for C {
         number: Lowered,
     ) -> Option<Schedule<C::Setup, C::Entry>> {
         Cluster::lowered(self, schedule, number)
+    }
+
+    fn request_of(&self, entry: &C::Entry) -> Option<(u64, Lane)> {
+        Cluster::request_of(self, entry)
     }
 
     fn start_ms(&self, entry: &C::Entry) -> Option<u64> {

@@ -216,6 +216,10 @@ impl<W: World> Experiment for PromiseTest<W> {
         self.lowerable.contains(&number.what).then(|| self.world.lowered(schedule, number)).flatten()
     }
 
+    fn request_of(&self, entry: &W::Entry) -> Option<(u64, sim::Lane)> {
+        self.world.request_of(entry)
+    }
+
     fn start_ms(&self, entry: &W::Entry) -> Option<u64> {
         self.world.start_ms(entry)
     }

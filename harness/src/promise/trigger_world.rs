@@ -95,6 +95,10 @@ impl<W: World> World for TriggerWorld<W> {
         Some(with_triggers(lowered?, triggers))
     }
 
+    fn request_of(&self, item: &Self::Entry) -> Option<(u64, sim::Lane)> {
+        if let EntryOrTrigger::Entry(entry) = item { self.world.request_of(entry) } else { None }
+    }
+
     fn start_ms(&self, item: &Self::Entry) -> Option<u64> {
         if let EntryOrTrigger::Entry(entry) = item { self.world.start_ms(entry) } else { None }
     }

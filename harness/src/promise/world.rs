@@ -61,6 +61,11 @@ pub trait World: Send + Sync + 'static {
         None
     }
 
+    /// When an entry makes a request, in milliseconds, and on which lane. A story draws that event.
+    fn request_of(&self, _entry: &Self::Entry) -> Option<(u64, sim::Lane)> {
+        None
+    }
+
     /// The actual effect of an entry in this run, if that depends on what the code under test does.
     fn resolved(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<Resolved> {
         None

@@ -8,7 +8,7 @@ use report::{Style, Text};
 use sim::EventId;
 
 use super::stages::Stages;
-use crate::exercise::Titles;
+use crate::titles::Titles;
 
 /// A broken invariant beside the one that a story is about.
 #[derive(Clone, Debug)]

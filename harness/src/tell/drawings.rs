@@ -13,8 +13,8 @@ use sim::{EventId, Trace};
 
 use super::mentions::{Mentions, earlier_events};
 use super::{fault_events, is_missed_deadline};
-use crate::exercise::Titles;
 use crate::short_run::other_breach::OtherBreach;
+use crate::titles::Titles;
 
 /// A timeline has at least this many lines, besides one for each event that the text speaks of. A
 /// [brief](Violation::with_brief_diagram) one has no more than that.

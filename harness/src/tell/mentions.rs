@@ -18,8 +18,9 @@ pub(super) struct Mentions {
 impl Mentions {
     pub fn of(violation: &Violation, Failure { entries, trace, .. }: &Failure) -> Self {
         let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));
-        let times_ms = trace.given_at_ms.iter().filter(|_| entries.len() <= FEW_STEPS);
-        let given = times_ms.filter_map(|at_ms| events_at(*at_ms, &[], trace, last)).map(|events| events[0]).collect();
+        let steps = trace.given.iter().filter(|_| entries.len() <= FEW_STEPS);
+        let given =
+            steps.filter_map(|(at_ms, lane)| Some(events_at(*at_ms, lane.as_slice(), trace, last)?[0])).collect();
         // Wrong code may invent a node.
         let nodes = trace.inspection.nodes;
         let lanes = violation.nodes.iter().map(|node| Lane::from(*node));

@@ -4,7 +4,7 @@ use explore::Violation;
 use report::verdict::WITHOUT_A_CRASH;
 use sim::{Kind, Life, Trace};
 
-use crate::exercise::Titles;
+use crate::titles::Titles;
 
 /// The promise that is broken, if the rule of the `judged` one has found the violation.
 ///

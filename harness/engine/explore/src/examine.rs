@@ -376,16 +376,21 @@ impl<'a, X: Experiment> Case<'a, X> {
 
     /// The report of this run. It lists the entries that took effect, in the order of time.
     fn failure(&self, mut trace: Trace) -> Failure {
-        let step = |entry: &X::Entry| match self.experiment.resolved(entry, &trace) {
-            Some(Resolved::Fired { at_ms, text, .. }) => (!text.is_empty()).then_some((at_ms, text)),
-            Some(Resolved::NeverFired) => None,
-            None => Some((self.experiment.start_ms(entry).unwrap_or(u64::MAX), entry.to_string())),
+        let step = |entry: &X::Entry| {
+            let (start_ms, text) = match self.experiment.resolved(entry, &trace) {
+                Some(Resolved::Fired { at_ms, text, .. }) if !text.is_empty() => (Some(at_ms), text),
+                Some(_) => return None,
+                None => (self.experiment.start_ms(entry), entry.to_string()),
+            };
+            Some((start_ms, self.experiment.request_of(entry).unzip(), text))
         };
-        let mut steps: Vec<(u64, String)> = self.plan.entries.iter().filter_map(step).collect();
-        steps.extend(self.experiment.implied_faults(&self.plan.entries, &trace));
-        steps.sort_by_key(|(start_ms, _)| *start_ms);
-        trace.given_at_ms = steps.iter().map(|(start_ms, _)| *start_ms).filter(|ms| *ms < u64::MAX).collect();
-        let entries = steps.into_iter().map(|(_, text)| text).collect();
+        let mut steps = Vec::from_iter(self.plan.entries.iter().filter_map(step));
+        let implied = self.experiment.implied_faults(&self.plan.entries, &trace);
+        steps.extend(implied.into_iter().map(|(at_ms, text)| (Some(at_ms), (None, None), text)));
+        steps.sort_by_key(|(start_ms, ..)| start_ms.unwrap_or(u64::MAX));
+        let given = steps.iter().filter_map(|(start_ms, (at_ms, lane), _)| Some((start_ms.or(*at_ms)?, *lane)));
+        trace.given = given.collect();
+        let entries = steps.into_iter().map(|(.., text)| text).collect();
         Failure { entries, schedule: self.run_id.clone(), entries_before: self.entries_before, trace }
     }
 }

@@ -36,9 +36,9 @@ pub struct Trace {
     pub faults: FaultLog,
     /// The messages and timers of the course's own log. It is not part of the fingerprint.
     pub log_marks: LogMarks,
-    /// When each request and fault of a failure's "given" list begins, in milliseconds, as far as that is known. It is
-    /// not part of the fingerprint.
-    pub given_at_ms: Vec<u64>,
+    /// When each request and fault of a failure's "given" list begins, in milliseconds, and on which lane, as far
+    /// as that is known. It is not part of the fingerprint.
+    pub given: Vec<(u64, Option<Lane>)>,
     messages: u32,
     /// How many events there were. A quiet trace counts more events than it keeps.
     count: u32,

@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 
 use explore::Violation;
 use harness::hex;
-use sim::{EventId, Lane};
+use sim::EventId;
 
 use super::super::contract::ChannelError;
 use super::super::world::history::SideHistory;
-use super::super::world::schedule::Side;
+pub use super::super::world::lane;
 
 /// More messages than this are not listed one by one.
 const MAX_LISTED: usize = 8;
@@ -58,14 +58,6 @@ pub fn with_events<const N: usize>(violation: Violation, events: [Option<EventId
 /// Names an earlier event as a cause of the violation, if there is one.
 pub fn after(event: Option<EventId>, violation: Violation) -> Violation {
     event.into_iter().fold(violation, Violation::because)
-}
-
-/// The column of an end in the sequence diagram. The network is between the two.
-pub fn lane(side: Side) -> Lane {
-    match side {
-        Side::Client => Lane(0),
-        Side::Server => Lane(2),
-    }
 }
 
 /// The result of `open`, in words.

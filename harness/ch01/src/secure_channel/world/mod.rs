@@ -60,6 +60,23 @@ impl World for ChannelWorld {
         let schedule = schedule.clone();
         play(seed, limit_ms(&schedule), trace, |async_run| run_schedule(self.make, schedule, async_run))
     }
+
+    fn request_of(&self, entry: &Entry) -> Option<(u64, sim::Lane)> {
+        match *entry {
+            Entry::Says { who, at_ms, .. }
+            | Entry::SayTogether { who, at_ms, .. }
+            | Entry::Gathers { who, at_ms, .. } => Some((at_ms, lane(who))),
+            _ => None,
+        }
+    }
+}
+
+/// The column of an end in the sequence diagram. The network is between the two.
+pub fn lane(side: Side) -> sim::Lane {
+    match side {
+        Side::Client => sim::Lane(0),
+        Side::Server => sim::Lane(2),
+    }
 }
 
 /// A limit on virtual time that no run should reach. The driver gives up on each call that hangs after

@@ -3,8 +3,8 @@
 //! A client says until when it considers itself the holder, by its own clock. The faults of the run tell how wrong that
 //! clock is, so its claim can be converted to real time.
 //!
-//! In a history, `Asked` is a request from a client's application, `Told` is an answer, and `Shows` is a node's state
-//! after a handler.
+//! In a history, `Request` is a request from a client's application, `Output` is an answer, and `Shows` is a node's
+//! state after a handler.
 
 use std::ops::RangeInclusive;
 

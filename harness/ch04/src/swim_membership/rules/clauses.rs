@@ -1,7 +1,7 @@
 //! The single sentences of the membership contract, each as a check of a run's history or of its [`Timeline`].
 //!
-//! Throughout, `by` is the node that keeps a list, and `of` is the node that is or isn't in it. In a history, `Asked`
-//! is a request to leave, `Told` is the output `Left`, and `Shows` is a node's list. A violation's `title` names the
+//! Throughout, `by` is the node that keeps a list, and `of` is the node that is or isn't in it. In a history, `Request`
+//! is a request to leave, `Output` is the output `Left`, and `Shows` is a node's list. A violation's `title` names the
 //! broken sentence in the report.
 //!
 //! Two members are *connected* if a chain of contacts or mutual listings joins them. `OPEN` is the end of a period that

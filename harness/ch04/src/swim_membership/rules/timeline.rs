@@ -113,7 +113,7 @@ impl<'a> Timeline<'a> {
         self.pair(by, of).listed.iter().rfind(|listed| listed.until_ms <= at_ms)?.removed
     }
 
-    /// Applies one fact: a node shows its list, is asked to leave, outputs `Left` (`Told`), or crashes.
+    /// Applies one fact: a node shows its list, is asked to leave, outputs `Left`, or crashes.
     fn apply(&mut self, observed: &TimedFact<Listing>) {
         let node = observed.node;
         let at_ms = observed.at_ms();

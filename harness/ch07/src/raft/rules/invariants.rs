@@ -9,7 +9,7 @@
 //! to be right: they were checked when they were committed.
 //!
 //! This file keeps the records that the checks need. The checks are in `elections`, `logs`, `commits` and `local`.
-//! Among the facts, `Told` is a node's output, and `Shows` is its state after a handler.
+//! Among the facts, `Output` is a node's output, and `Shows` is its state after a handler.
 
 mod commits;
 mod elections;

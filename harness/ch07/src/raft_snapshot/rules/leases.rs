@@ -187,7 +187,7 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
         let at_ms = now_ms.saturating_add_signed(-age_ms);
         *renewed_ms = Some(at_ms);
         let until_ms = at_ms + LEASE_MS;
-        let claim = format!("{node} told its service that it was confirmed as the leader at {at_ms} ms");
+        let claim = format!("{node} told its service that its leadership was confirmed as of {at_ms} ms");
         if age_ms < 0 {
             let expected = "a `confirmed_ms` that is not in the future, on the monotonic clock of this boot";
             let violation = Violation::of(TRUTH, claim, expected, format!("the time was only {now_ms} ms"));

@@ -1,7 +1,7 @@
 //! Adds to a violation the earlier events that caused it, so that the counterexample shows them: the answer to its
 //! trip, and the calls that booked or cancelled the legs of that trip.
 //!
-//! The facts of a history are a client's request (`Asked`), an answer (`Told`), a crash, or a service's journal of
+//! The facts of a history are a client's request (`Request`), an answer (`Output`), a crash, or a service's journal of
 //! bookings and cancellations as its guard shows it (`Shows`).
 
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! The time limits of the saga: by when a trip must be answered and must have ended, and by when disks must be small
 //! again. The rules replay the history into a [`Ledger`], and look at each trip when its deadline comes.
 //!
-//! The facts of a history are a client's request (`Asked`), an answer (`Told`), a crash, or a service's journal of
+//! The facts of a history are a client's request (`Request`), an answer (`Output`), a crash, or a service's journal of
 //! bookings and cancellations as its guard shows it (`Shows`).
 //!
 //! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.

@@ -1,7 +1,7 @@
 //! A monitor that follows the history of a run, counts the bookings and cancellations of each leg, and checks the
 //! properties of a saga that need no clock.
 //!
-//! The facts of a history are a client's request (`Asked`), an answer (`Told`), a crash, or a service's journal of
+//! The facts of a history are a client's request (`Request`), an answer (`Output`), a crash, or a service's journal of
 //! bookings and cancellations as its guard shows it (`Shows`).
 //!
 //! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.

@@ -1,7 +1,7 @@
 //! Adds to a violation the earlier events that caused it, so that the counterexample shows them.
 //!
 //! The monitor that finds a violation keeps only the current state of the bank. These functions search the history up
-//! to the violation: the requests (`Fact::Request`), answers (`Told`), crashes, and views of a branch's balances
+//! to the violation: the requests (`Fact::Request`), answers (`Output`), crashes, and views of a branch's balances
 //! (`Shows`).
 
 use explore::Violation;

@@ -1,7 +1,7 @@
 //! The rules of `two_phase_commit`: functions that read the history of a run and return a violation if it breaks the
 //! contract.
 //!
-//! The facts of a history are a client's request (`Asked`), an answer (`Told`), a new view of a branch's balances
+//! The facts of a history are a client's request (`Request`), an answer (`Output`), a new view of a branch's balances
 //! (`Shows`), or a crash. Most rules feed it to the `monitor`: `history.keeps(monitor)` checks each fact, and
 //! `history.settles(monitor)` checks the final state too. Rules also count evidence that the run has tested something.
 

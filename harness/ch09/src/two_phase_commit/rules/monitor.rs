@@ -1,8 +1,8 @@
 //! A monitor that follows the transfers of a bank and checks one property of two-phase commit.
 //!
-//! It sees only what is visible from outside: requests (`Fact::Request`), answers (`Told`), crashes, and each branch's
-//! view (`Shows`). A view has the branch's balances, and the number of transfers that it is in doubt about. Simulated
-//! runs and exhaustive searches use the same monitor.
+//! It sees only what is visible from outside: requests (`Fact::Request`), answers (`Output`), crashes, and each
+//! branch's view (`Shows`). A view has the branch's balances, and the number of transfers that it is in doubt about.
+//! Simulated runs and exhaustive searches use the same monitor.
 //!
 //! The terms *in doubt* and *posting* are defined in `two_phase_commit/mod.rs`.
 

@@ -1,7 +1,7 @@
 //! The properties of Byzantine reliable broadcast, as monitors that read the facts of a run one by one.
 //!
-//! A fact is a request to broadcast (`Asked`), a delivery (`Told`), or a message that a liar has received (`Heard`).
-//! The votes of correct nodes can be observed only there.
+//! A fact is a request to broadcast (`Request`), a delivery (`Output`), or a message that a liar has received
+//! (`Heard`). The votes of correct nodes can be observed only there.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! The rules of the sharded store. Each reads the history of a run, and returns a violation if its promise is broken.
 //!
-//! The facts of a history are requests (`Asked`), answers (`Told`) and the states of replicas (`Shows`). A rule also
-//! counts evidence. This file combines the checks of its submodules.
+//! The facts of a history are requests (`Request`), answers (`Output`) and the states of replicas (`Shows`). A rule
+//! also counts evidence. This file combines the checks of its submodules.
 
 mod deadlines;
 mod ownership;

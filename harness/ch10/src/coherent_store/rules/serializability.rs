@@ -1,8 +1,8 @@
 //! The safety of transactions: they are strictly serializable, and each takes effect exactly once.
 //!
 //! Transactions append unique numbers to lists, so reads reveal the order of the writes, and `check::transactions` can
-//! search for anomalies. The rules are monitors, which read the facts of a run one by one: requests (`Asked`), answers
-//! (`Told`) and the states of replicas (`Shows`). So the model checker can use them too.
+//! search for anomalies. The rules are monitors, which read the facts of a run one by one: requests (`Request`),
+//! answers (`Output`) and the states of replicas (`Shows`). So the model checker can use them too.
 
 use std::collections::BTreeMap;
 

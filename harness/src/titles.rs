@@ -14,8 +14,8 @@ pub struct ChapterTitles {
 /// The titles of one exercise's checks.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Titles {
-    pub(super) exercise: &'static str,
-    pub(super) chapter: ChapterTitles,
+    pub(crate) exercise: &'static str,
+    pub(crate) chapter: ChapterTitles,
 }
 
 impl Titles {

@@ -194,7 +194,6 @@ pub struct HintArgs {
 
 /// `question`.
 #[derive(Clone, Debug, Args)]
-#[non_exhaustive]
 pub struct QuestionArgs {
     /// An exercise, such as lamport_clock
     #[arg(value_name = "EXERCISE")]
@@ -329,7 +328,6 @@ pub enum LogExercise {
 
 /// `project`.
 #[derive(Clone, Debug, Args)]
-#[non_exhaustive]
 pub struct ProjectArgs {
     /// Name of the crate and its folder in projects/, in snake_case
     #[arg(value_name = "NAME")]
@@ -454,7 +452,6 @@ pub struct ProveArgs {
 
 /// `test`.
 #[derive(Clone, Debug, Default, Args)]
-#[non_exhaustive]
 pub struct TestArgs {
     /// Test every crate and every solution, regardless of what has changed
     #[arg(long)]

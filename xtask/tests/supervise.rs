@@ -242,7 +242,7 @@ fn nobody_waits_longer_than_the_budget_of_the_exercise() {
     let outcome = run(&["hangs_1", "hangs_2", "hangs_3", "hangs_4", "hangs_5", "hangs_6", "after"]);
     assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
     assert_eq!(statuses(&outcome), [&[TimedOut; 3][..], &[Undecided; 4]].concat(), "three hangs fit into a second");
-    assert_eq!(not_judged(&outcome), ["after", "hangs_4", "hangs_5", "hangs_6"]);
+    assert_eq!(not_judged(&outcome), ["hangs_4", "hangs_5", "hangs_6", "after"]);
     assert!(outcome.checks[3].message.starts_with("Not run:"), "{outcome:#?}");
 }
 

@@ -5,7 +5,6 @@ use std::str::FromStr;
 
 /// A way to draw problems from a seed. A seed gives the same problems for as long as the edition is the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Edition {
     /// Each problem defeats the most tempting wrong rule of its kind.
     First,

@@ -7,7 +7,6 @@ use serde::Serialize;
 
 /// What may be typed for one question besides bare numbers. A question with options has the default, which is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Notation {
     /// Words that may stand beside a number without changing it, such as `δ` in `δ = 30`.
     pub words: Vec<String>,

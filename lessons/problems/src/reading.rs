@@ -17,7 +17,6 @@ pub use options::{labelled, labels};
 
 /// So many of a total.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Share {
     /// How many.
     pub count: usize,
@@ -27,7 +26,6 @@ pub struct Share {
 
 /// How a typed answer compares with the right one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verdict {
     /// It is the right answer.
     Right,

@@ -43,7 +43,6 @@ pub struct Picture {
 /// The colour of an item on a card.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ItemColour {
     /// For what is well.
     Green,

@@ -114,7 +114,6 @@ pub struct Puzzle {
 /// Each variant knows the fields and messages of one exercise's solution.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Verdict {
     /// The server of `exactly_once` has made one deposit twice.
     RepeatedDeposit,

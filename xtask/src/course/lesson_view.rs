@@ -13,7 +13,6 @@ use crate::course::lesson_picture::{Drawing, Look};
 /// The view of one example. Whatever it leaves out is as in the lesson's [picture](super::lesson_picture::Picture).
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct View {
     /// What the nodes are called, in place of the lesson's names.
     pub names: Option<Vec<String>>,

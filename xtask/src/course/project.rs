@@ -21,7 +21,6 @@ const PROGRAMS: &str = "play-and-run";
 
 /// A crate that `cargo xtask project` has made.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Project {
     /// The name of its package.
     pub name: String,

@@ -13,7 +13,6 @@ const AFTER_MS: u64 = 30;
 
 /// What is played for an example.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[non_exhaustive]
 pub struct Played {
     /// The mutant that runs, if it is not the solution.
     pub mutant: Option<String>,

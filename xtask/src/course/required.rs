@@ -233,7 +233,7 @@ pub(crate) mod tests {
         let page = || crate::course::lists::with_links(&load(), "ch01.md", markers).unwrap();
         let optional = || ["1 (optional)", "2 (optional)"].map(|entry| page().contains(entry));
         assert!(optional() == [true, false] && page().contains("also passes with `first`,"));
-        assert!(note_on_routes(&load()).unwrap().contains("A handout needs `first`."));
+        assert!(note_on_routes(&load()).unwrap().contains("A handout and `grade` need `first`."));
         for (choice, expected) in [("", [false, true]), ("required = ['second']", [false, false])] {
             scratch.write(FILE, choice);
             assert!(optional() == expected && !page().contains("also passes"));

@@ -23,7 +23,6 @@ pub struct Route<'a> {
 
 /// The one next thing to do.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct Next<'a> {
     /// The chapter of the exercise.
     pub chapter: &'a Chapter,
@@ -35,7 +34,6 @@ pub struct Next<'a> {
 
 /// Why an exercise is the next one.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub enum Reason<'a> {
     /// It has not passed, and is next in the order of the course.
     Open,

@@ -12,8 +12,18 @@ use crate::{Context, Paint};
 /// What there is to tell about a promise that is not kept, with nothing shortened.
 pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
     let id = &exercise.id;
+    let check = &with_title(context, id, check);
     let story = Story { is_whole: true, ..Story::of(context, id, check, []) };
     format!("{}{}", story.body().below(&failed_check(context.paint, id, check)), lesson_line(context, id, check))
+}
+
+/// A result that comes straight from the harness, with the title that the course gives its check.
+pub(super) fn with_title(context: &Context, id: &str, check: &CheckResult) -> CheckResult {
+    let mut check = check.clone();
+    if let Some((_, exercise)) = context.course.exercise(id) {
+        exercise.add_titles(std::slice::from_mut(&mut check));
+    }
+    check
 }
 
 /// The line above a story that has no list of checks, and an empty line.

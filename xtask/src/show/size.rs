@@ -3,7 +3,7 @@
 use report::CheckResult;
 use serde::Serialize;
 
-use super::failure::{failed_check, lesson_line};
+use super::failure::{failed_check, lesson_line, with_title};
 use super::story::Story;
 use super::{MAX_LINES, viewport};
 use crate::Context;
@@ -34,6 +34,7 @@ pub struct Measured {
 impl Measured {
     /// The story of a check of the exercise `id`. `context` must be [plain](Context::plain).
     pub fn of(context: &Context, id: &str, check: &CheckResult) -> Self {
+        let check = &with_title(context, id, check);
         let told = |check| Story::of(context, id, check, []).body().below(&failed_check(context.paint, id, check));
         let body = told(check);
         let text = format!("{body}{}", lesson_line(context, id, check));

@@ -41,7 +41,6 @@ pub struct Body {
 
 /// What a line of a trace or of a state is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) struct LineKind {
     /// Whether an event or a state begins in it. Any other line continues one.
     pub is_first: bool,

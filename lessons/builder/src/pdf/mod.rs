@@ -41,7 +41,6 @@ const ANY_PAGE: &str = ":root { --page: '0'; }\n";
 
 /// What is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Edition {
     /// Every page of the site.
     WholeBook,

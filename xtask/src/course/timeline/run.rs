@@ -49,7 +49,6 @@ pub(super) enum Kind {
 /// Whether a node runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, serde::Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Life {
     /// It runs.
     Up,

@@ -40,7 +40,6 @@ pub struct Line {
 
 /// What an include names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Target<'a> {
     /// The file, relative to the one with the include.
     pub path: &'a str,
@@ -58,7 +57,6 @@ impl<'a> Target<'a> {
 
 /// What is wrong with an include. With the last three, it still shows what mdBook would show.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Flaw {
     /// Includes are nested deeper than [`MAX_DEPTH`].
     TooDeep,

@@ -114,9 +114,11 @@ mod tests {
     use crate::model::{ClassReport, Override};
 
     /// Has the check of that number in `flaky_rpc` panic; they are worth 2, 4 and 6 points.
-    fn panic(chapters: &mut [report::ChapterResult], nth: usize, description: &str) {
+    fn panic(chapters: &mut [report::ChapterResult], nth: usize, message: &str, (line, column): (usize, usize)) {
         let check = &mut chapters[0].exercises[0].checks[nth];
-        (check.status, check.message) = (CheckStatus::Panicked, format!("your code panicked: {description}"));
+        let place = Some(report::Place { file: "flaky_rpc.rs".to_owned(), line, column });
+        let panic = report::Panic { message: message.to_owned(), place };
+        (check.status, check.reason) = (report::CheckStatus::Panicked, Some(report::Reason::Panic(panic)));
     }
 
     fn slip_texts(graded: &Graded) -> Vec<String> {
@@ -126,11 +128,11 @@ mod tests {
     #[test]
     fn panics_in_one_line_are_one_slip_whatever_they_say_and_with_whichever_seed() {
         let mut graded = fixture::submission(fixture::UNLUCKY);
-        panic(&mut graded.chapters, 0, "`the index is 3` at flaky_rpc.rs:42:7");
-        panic(&mut graded.hidden[0].chapters, 0, "`the index is 3` at flaky_rpc.rs:42:7");
-        panic(&mut graded.chapters, 1, "`a` at flaky_rpc.rs:42:7` at flaky_rpc.rs:43:7");
-        assert_eq!(slip_texts(&graded), [""; 0], "a check counts once, and the last place is the true one");
-        panic(&mut graded.hidden[1].chapters, 2, "`the index is 9` at flaky_rpc.rs:42:20");
+        panic(&mut graded.chapters, 0, "the index is 3", (42, 7));
+        panic(&mut graded.hidden[0].chapters, 0, "the index is 3", (42, 7));
+        panic(&mut graded.chapters, 1, "a` at flaky_rpc.rs:42:7", (43, 7));
+        assert_eq!(slip_texts(&graded), [""; 0], "a check counts once, and a place in the message is no place");
+        panic(&mut graded.hidden[1].chapters, 2, "the index is 9", (42, 20));
         assert_eq!(
             slip_texts(&graded),
             ["One panic, in line 42 of flaky_rpc.rs, stops 2 of 3 checks and costs 8 of 12 points."]
@@ -140,7 +142,7 @@ mod tests {
     #[test]
     fn the_table_names_a_slip_until_an_override_answers_it() {
         let mut graded = fixture::submission(fixture::UNLUCKY);
-        (0..3).for_each(|nth| panic(&mut graded.chapters, nth, "`no entry` at flaky_rpc.rs:42:7"));
+        (0..3).for_each(|nth| panic(&mut graded.chapters, nth, "no entry", (42, 7)));
         let mut report = ClassReport::new(None, vec![graded]);
         let text = |report: &ClassReport| table::write(report, xtask::Paint::plain(), usize::MAX);
         assert!(text(&report).contains("\n@SUM(1+1), flaky_rpc: One panic, in line 42 "), "{}", text(&report));

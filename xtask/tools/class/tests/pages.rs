@@ -9,7 +9,7 @@ use class::assignment::Visibility;
 use class::model::{ClassReport, Override, Trust};
 use class::pages::{Audience, Page, SimilarSources, Site};
 use class::work::{Code, CompleteSubmission, Source, Verdict, VerdictRecord};
-use report::{ChapterResult, CheckResult, CheckStatus};
+use report::{ChapterResult, CheckResult, CheckStatus, Panic, Place, Reason};
 use scraper::{ElementRef, Html, Selector};
 use similarity::{Alike, Exercise, Lines, Options, Pair, Region, Share, Similarities, compare};
 
@@ -229,8 +229,9 @@ fn raft(checks: Vec<CheckResult>, compiler: &str) -> Vec<ChapterResult> {
     vec![ChapterResult { id: "ch07".to_owned(), title: "Consensus".to_owned(), passed: false, exercises }]
 }
 
-fn panicked(name: &str, place: &str) -> CheckResult {
-    CheckResult::new(name, CheckStatus::Panicked, format!("your code panicked: `no entry` at {place}"))
+fn panicked(name: &str, (file, line): (&str, usize)) -> CheckResult {
+    let panic = Panic { message: "no entry".to_owned(), place: Some(Place { file: file.to_owned(), line, column: 1 }) };
+    CheckResult::new(name, CheckStatus::Panicked, format!("your code panicked: {panic}")).because(Reason::Panic(panic))
 }
 
 /// The pages of Ada, who has these results and handed in `raft.rs` with this text and a module of three lines.
@@ -308,8 +309,8 @@ fn a_learner_is_told_what_a_hidden_seed_cost_and_not_the_seed() {
 #[test]
 fn the_code_is_marked_where_it_panics_and_where_the_compiler_points() {
     let code = format!("first\nsecond\n// {HOSTILE}");
-    let places = ["raft.rs:2:1", "raft/log.rs:3:1", "raft.rs:0:1", "raft.rs:99:1", "/rustc/core/raft.rs:1:1"];
-    let checks = places.iter().enumerate().map(|(nth, place)| panicked(&format!("promise_{nth}"), place));
+    let places = [("raft.rs", 2), ("raft/log.rs", 3), ("raft.rs", 0), ("raft.rs", 99), ("/rustc/core/raft.rs", 1)];
+    let checks = places.iter().enumerate().map(|(nth, place)| panicked(&format!("promise_{nth}"), *place));
     let pages = with_code(raft(checks.collect(), ""), Vec::new(), &code, Audience::Learner);
     assert_eq!(marked(&pages, ".story"), ["2 second", "3 three"]);
     assert_eq!(marked(&pages, "details[open]"), ["2 second It panics here.", "3 three It panics here."]);
@@ -322,7 +323,7 @@ fn the_code_is_marked_where_it_panics_and_where_the_compiler_points() {
 #[test]
 fn a_file_of_very_many_lines_is_cut_but_not_where_it_panics() {
     let code = format!("{}{}\nlast", "\n".repeat(500_000), "x".repeat(100_000));
-    let pages = with_code(raft(vec![panicked("a", "raft.rs:500002:1")], ""), Vec::new(), &code, Audience::Learner);
+    let pages = with_code(raft(vec![panicked("a", ("raft.rs", 500002))], ""), Vec::new(), &code, Audience::Learner);
     assert_eq!(marked(&pages, "details"), ["500002 last It panics here."]);
     assert!(pages["students/ada.html"].html().len() < 200_000);
 }
@@ -330,11 +331,12 @@ fn a_file_of_very_many_lines_is_cut_but_not_where_it_panics() {
 #[test]
 fn one_panic_that_stops_many_checks_is_told_once_and_the_instructor_gets_the_override_for_it() {
     let holds = |name: &str| CheckResult::new(name, CheckStatus::Holds, "");
-    let results =
-        |third| raft(vec![panicked("a", "raft.rs:2:1"), panicked("b", "raft.rs:2:1"), third, a_class::broken("d")], "");
+    let results = |third| {
+        raft(vec![panicked("a", ("raft.rs", 2)), panicked("b", ("raft.rs", 2)), third, a_class::broken("d")], "")
+    };
     let told = "One panic, in line 2 of raft.rs, stops 3 of 4 checks and costs 3 of 4 points.";
     for audience in [Audience::Learner, Audience::Instructor] {
-        let hidden = vec![results(panicked("c", "raft.rs:2:1"))];
+        let hidden = vec![results(panicked("c", ("raft.rs", 2)))];
         let pages = with_code(results(holds("c")), hidden, "first\nsecond", audience);
         let stories: Vec<String> = select(&pages["students/ada.html"], "section.story").into_iter().map(text).collect();
         assert!(

@@ -4,7 +4,6 @@ use crate::plain;
 
 /// A row of a grade book.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Entry<'a> {
     /// What a note calls the work, which may be that of a group.
     pub submission: &'a str,

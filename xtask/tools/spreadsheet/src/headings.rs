@@ -8,7 +8,6 @@ use crate::Row;
 
 /// What a column says about a student.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Field {
     /// The whole name.
     FullName,
@@ -174,7 +173,6 @@ impl FromStr for NamedColumns {
 
 /// The columns that say whose a row is, counted from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StudentColumns {
     /// The parts of the name, in the order in which they are printed.
     pub name: Vec<usize>,

@@ -32,7 +32,6 @@ const COLONS: [char; 2] = [':', '：'];
 
 /// The cells of one row, as they are written. A cell is `None` if the worksheet has no such column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Participant<'w> {
     /// The email address. Anonymous grading leaves it out.
     pub email: Option<&'w str>,

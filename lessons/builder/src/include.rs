@@ -58,7 +58,6 @@ fn describe(Target { path, part, .. }: Target<'_>, flaw: Flaw) -> String {
             "includes `{path}` by line numbers, which point elsewhere after the next edit; put `// ANCHOR: name` and \
              `// ANCHOR_END: name` around the lines and include `{path}:name`"
         ),
-        other => format!("includes `{path}`, which is wrong: {other:?}"),
     }
 }
 

@@ -207,9 +207,8 @@ fn marking_reads_numbers_as_people_type_them() {
 /// `is_right` gives null for a text that it can't read.
 fn try_numbers(is_right: impl Fn(&str, &Answer, &Notation) -> Value) {
     let assert_all = |answer: &Answer, texts: &[&str], expected: Value| {
-        let mut notation = Notation::default();
-        notation.words = vec!["worker".to_owned(), "ms".to_owned()];
-        notation.is_range = numbers_of(answer).len() == 2;
+        let words = vec!["worker".to_owned(), "ms".to_owned()];
+        let notation = Notation { words, is_range: numbers_of(answer).len() == 2, ..Notation::default() };
         for text in texts {
             assert_eq!(is_right(text, answer, &notation), expected, "`{text}` for {answer}");
         }

@@ -101,8 +101,8 @@ mod tests {
     use super::*;
 
     fn earned(answer: &str, marks: &str, right: &Answer) -> Option<f64> {
-        let mut notation = Notation::default();
-        notation.is_range = matches!(right, Answer::Numbers(numbers) if numbers.len() == 2);
+        let is_range = matches!(right, Answer::Numbers(numbers) if numbers.len() == 2);
+        let notation = Notation { is_range, ..Notation::default() };
         let full = "2".parse().unwrap();
         let part = Part { text: String::new(), marks: full, answer: Some(right.clone()), notation, working: vec![] };
         mark(Label { number: 1, letter: None }, &part, Cells { answer, marks }, true, Edition::LATEST)

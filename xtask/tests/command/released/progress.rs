@@ -67,7 +67,7 @@ fn stages_that_were_reached_are_shown_and_stay_after_a_check() {
     let checkout = with_progress(&file);
     // The code fails in stage 2, so only the stored stage can put the learner at stage 3.
     checkout.run(&["list", "--state", "failed"]).exits(0).says("stage 3 of");
-    checkout.run(&["check", "flaky_rpc"]).exits(1).says("flaky_rpc, stage 3 of").says("promise from stage 2");
+    checkout.run(&["check", "flaky_rpc"]).exits(1).says("flaky_rpc, stage 3 of").says("Failed check from stage 2");
     // This stage has just opened, so its failing checks are a task and not a mistake.
     checkout.run(&["check", "hybrid_clock"]).exits(1).says("Your task in stage 2");
     checkout.run(&["check", "lamport_clock"]).exits(0);

@@ -30,7 +30,9 @@ impl Blank {
         let (prompt, accepted) = match answer {
             Answer::YesNo(_) => (html! { "Type yes or no:" }, vec![answer.to_string()]),
             Answer::Number { scaled, places, unit } => {
-                (html! { (spellings::number_prompt(*places)) }, spellings::number(*scaled, *places, unit, notation))
+                let as_asked = spellings::number(*scaled, *places, unit, notation);
+                let accepted = spellings::distinct(as_asked.into_iter().chain(spellings::more_exact(*scaled, *places)));
+                (html! { (spellings::number_prompt(*places)) }, accepted)
             }
             Answer::Numbers(numbers) => {
                 (html! { "Type only the numbers, with commas between them:" }, spellings::numbers(numbers, notation))

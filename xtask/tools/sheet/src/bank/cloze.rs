@@ -77,7 +77,9 @@ fn number(weight: u64, scaled: i64, places: u8, unit: &str, notation: &Notation)
     if places == 0 && (0..1000).contains(&scaled) && spellings::name(scaled, notation).is_none() {
         return field(weight, "NUMERICAL", [format!("={scaled}:0"), format!("{wrong}:0")]);
     }
-    let right = spellings::number(scaled, places, unit, notation).into_iter().map(|text| format!("={text}"));
+    let more_exact = spellings::more_exact(scaled, places).into_iter().map(|start| format!("{start}*"));
+    let right = spellings::number(scaled, places, unit, notation).into_iter().chain(more_exact);
+    let right = right.map(|text| format!("={text}"));
     field(weight, "SHORTANSWER", right.chain([wrong]))
 }
 

@@ -29,6 +29,22 @@ pub fn number(scaled: i64, places: u8, unit: &str, notation: &Notation) -> Vec<S
     distinct(numbers.iter().flat_map(|number| with_unit(number, unit)).chain(in_words).chain(name))
 }
 
+/// The numbers with one more decimal place that are rounded to this one. A whole number has to be exact.
+pub fn more_exact(scaled: i64, places: u8) -> Vec<String> {
+    if places == 0 {
+        return Vec::new();
+    }
+    let sign = if scaled < 0 { "-" } else { "" };
+    let places = usize::from(places) + 1;
+    let size = u128::from(scaled.unsigned_abs()) * 10;
+    let spelled = |size: u128| {
+        let digits = format!("{size:00$}", places + 1);
+        let (whole, decimals) = digits.split_at(digits.len() - places);
+        [".", ","].map(|point| format!("{sign}{whole}{point}{decimals}"))
+    };
+    (size.saturating_sub(5)..size + 5).flat_map(spelled).collect()
+}
+
 /// The ways to write a number without its sign.
 fn sizes(scaled: u64, places: usize) -> Vec<String> {
     let digits = format!("{scaled:00$}", places + 1);
@@ -77,7 +93,7 @@ pub fn usual_width(places: u8, unit: &str) -> usize {
     "(99999.)".len() + max_places(places.into()) + units.map(|unit| 2 + unit.chars().count()).max().unwrap_or(0)
 }
 
-/// Says how many decimal places to type, because [`number`] has no spelling with further digits.
+/// Says how many decimal places to type.
 pub fn number_prompt(places: u8) -> String {
     match places {
         0 => "Type a whole number:".to_owned(),
@@ -118,7 +134,7 @@ fn separated(items: &[String]) -> impl Iterator<Item = String> {
     [", ", ",", " ", "; ", ";"].into_iter().map(|separator| items.join(separator))
 }
 
-fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
+pub fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
     let mut seen = std::collections::BTreeSet::new();
     texts.map(|text| text.trim().to_owned()).filter(|text| seen.insert(text.clone())).collect()
 }

@@ -34,7 +34,12 @@ impl Field {
         let share = |text: &str| self.alternatives.iter().find(|it| it.0 == text).map_or(0.0, |it| it.1);
         match self.keyword.as_str() {
             "NUMERICAL" => share(&format!("{}:0", response.split(' ').next().unwrap())),
-            "SHORTANSWER" | "MULTICHOICE_H" | "MULTICHOICE_V" => share(response),
+            "SHORTANSWER" => {
+                let matches =
+                    |text: &str| text.strip_suffix('*').map_or(text == response, |it| response.starts_with(it));
+                self.alternatives.iter().find(|it| matches(&it.0)).map_or(0.0, |it| it.1)
+            }
+            "MULTICHOICE_H" | "MULTICHOICE_V" => share(response),
             "MULTIRESPONSE" | "MULTIRESPONSE_H" => {
                 let right: f64 = self.alternatives.iter().map(|it| it.1.max(0.0)).sum();
                 let sum: f64 = response.split("; ").map(share).map(|it| if it > 0.0 { it / right } else { it }).sum();
@@ -138,6 +143,7 @@ fn a_field_takes_the_usual_spellings_of_its_number_and_of_no_other() {
         right.iter().for_each(|text| assert_eq!(question[0][0].mark(text), 1.0, "{text}"));
         wrong.iter().for_each(|text| assert_eq!(question[0][0].mark(text), 0.0, "{text}"));
     }
+    assert_eq!(["0.2468 %", "0.2449"].map(|text| questions[VARIANTS + 3][0][0].mark(text)), [1.0, 0.0]);
     let victim = &questions[0][2][0];
     assert_eq!(victim.mark(&format!("T{}", victim.options()[0])), 1.0);
 }

@@ -76,9 +76,7 @@ impl Stories {
         let exports: Vec<(&str, String)> =
             EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
         let mut files = vec![(page.clone(), page::page_with_report(&Story { exports: &exports, ..*story }, report))];
-        if sim::trail::is_enabled() {
-            files.push((path(trail::ENDING), page::recording(story, report).to_json()));
-        }
+        files.push((path(trail::ENDING), page::recording(story, report).to_json()));
         if is_exported && report.steps.is_none() {
             files.push((path("jsonl"), export::json_lines(story.trace)));
             files.push((path("shiviz.log"), export::shiviz(story.trace)));
@@ -141,7 +139,9 @@ mod tests {
         let page = Stories::new(&scratch.0).keep("a_check", &story_of(&trace)).expect("the folder can be written");
         assert_eq!(page, scratch.0.join("flaky_rpc/a_check.html"));
         let expected = ["a_check.html", "a_check.jsonl", "a_check.shiviz.log", "a_check.trace.json"];
-        assert_eq!(scratch.names("flaky_rpc"), expected);
+        let mut names = scratch.names("flaky_rpc");
+        assert_eq!(names.remove(3), "a_check.steps.json");
+        assert_eq!(names, expected);
         let html = fs::read_to_string(page).expect("it was written");
         for name in &expected[1..] {
             assert!(html.contains(&format!("href=\"{name}\"")), "{name}");

@@ -15,7 +15,7 @@ use crate::course::progress::FOLDER;
 use crate::course::source::Source;
 
 /// The extensions of a story's files; the page comes first.
-const ENDINGS: [&str; 4] = ["html", "jsonl", "shiviz.log", "trace.json"];
+const ENDINGS: [&str; 5] = ["html", report::trail::ENDING, "jsonl", "shiviz.log", "trace.json"];
 
 /// Where the stories of `source` are kept, if anywhere: in the folder that was asked for, or else with the learner's things.
 pub fn folder(context: &Context, source: &Source, asked: Option<&Path>) -> Option<PathBuf> {
@@ -109,7 +109,7 @@ mod tests {
         let mended = CheckResult::new("mended", CheckStatus::Holds, "");
         remove_old(&scratch.0, &summary(vec![broken, mended.clone()]));
         let left = files(&scratch);
-        assert_eq!(left.len(), 8, "{left:?}");
+        assert_eq!(left.len(), 2 * ENDINGS.len(), "{left:?}");
         assert!(left.iter().all(|name| !name.starts_with("mended")), "{left:?}");
         let passes = ["broken", "not_asked_for"].map(|name| CheckResult { name: name.into(), ..mended.clone() });
         remove_old(&scratch.0, &summary(passes.to_vec()));

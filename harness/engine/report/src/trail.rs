@@ -1,12 +1,13 @@
-//! What the probes in a copy of the learner's code have recorded, for `cargo xtask debug`.
+//! The steps of a failure for a terminal, and what the probes of `cargo xtask debug` have recorded in them.
 //!
 //! A *probe* is a call that the debugger has inserted. It has a number, and only the debugger knows its line. A *stretch*
 //! is code that ran without a break: a handler, a call of a plain function, or async code from one `await` to the next.
 
 use serde::{Deserialize, Serialize};
 
-/// The extension of the file with the [`Recording`]. A grading program writes it beside the page if it is given `--trail`.
-pub const ENDING: &str = "trail.json";
+/// The extension of the file with the [`Recording`]. A grading program writes it beside the page. The steps have
+/// stretches only if the program is given `--trail`.
+pub const ENDING: &str = "steps.json";
 
 /// What stands in a page in place of the learner's code.
 pub const CODE_SLOT: &str = r#"<script type="application/json" id="code">null</script>"#;
@@ -19,6 +20,10 @@ pub struct Recording {
     pub digest: u64,
     /// Whether the run has no events, so that each step is a call of a plain function.
     pub is_of_calls: bool,
+    /// The number of the step at which the page opens.
+    pub opening: usize,
+    /// The number of the step at which the promise breaks.
+    pub focus: Option<usize>,
     /// The steps, in their order.
     pub steps: Vec<RecordedStep>,
 }
@@ -40,10 +45,30 @@ pub struct RecordedStep {
     pub label: Option<u64>,
     /// What happens: "n1 gets Vote from n2".
     pub title: String,
+    /// Its virtual time. A call of a plain function has none.
+    pub at_ms: Option<u64>,
+    /// The number of the step that has sent the message which arrives in this one.
+    pub sender: Option<usize>,
+    /// What it has changed and done.
+    pub outcomes: Vec<Outcome>,
     /// Its messages to other nodes: "Vote to n2".
     pub sends: Vec<String>,
     /// The code that ran.
     pub stretches: Vec<Stretch>,
+}
+
+/// One thing that a step has changed or done, in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "kind", content = "text", rename_all = "snake_case")]
+pub enum Outcome {
+    /// A field has a new value: "term: 1 → 2".
+    Change(String),
+    /// A message, a timer, an output or a write: "sends Vote to n2".
+    Effect(String),
+    /// A message is lost, or a crash interrupts the handler.
+    Fault(String),
+    /// A line that the learner's code has printed.
+    Print(String),
 }
 
 /// Code that ran without a break.

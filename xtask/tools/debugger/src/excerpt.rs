@@ -22,7 +22,10 @@ fn function(
     lister: &Lister<'_>,
     Excerpt { at_ms, file, rows, .. }: &Excerpt,
 ) -> String {
-    let (Row::Ran { line: first, .. } | Row::Skipped { line: first } | Row::Folded { line: first, .. }) = rows[0];
+    let (Row::Ran { line: first, .. }
+    | Row::Skipped { line: first }
+    | Row::Unmarked { line: first }
+    | Row::Folded { line: first, .. }) = rows[0];
     let indent = lister.line(*file, first).len() - lister.line(*file, first).trim_start().len();
     let code = |line: usize| {
         let text = lister.line(*file, line);
@@ -34,6 +37,7 @@ fn function(
     for row in rows {
         let _ = match row {
             Row::Skipped { line } => writeln!(out, "{}", paint.dim(&format!("{line:>4} ┊ {}", code(*line)))),
+            Row::Unmarked { line } => writeln!(out, "{} {}", paint.dim(&format!("{line:>4}  ")), code(*line)),
             Row::Folded { line, last } => {
                 writeln!(out, "{}", paint.dim(&format!("     ┊ lines {line} to {last} did not run")))
             }

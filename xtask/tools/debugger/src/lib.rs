@@ -6,30 +6,26 @@
 //! - `subject`: which failure is meant, and how its code is compiled.
 //! - [`probes`]: inserts them into a text; [`copy`]: the files that get them, and what happens if one does not compile.
 //! - `replay`: both replays.
-//! - `listing`: the lines of a step; `excerpt`: the same for a terminal.
+//! - `marks`: which lines ran; `listing`: the lines of a step; `excerpt`: the same as text.
+//! - `page`: adds the code to the page; `terminal`: shows steps without a browser.
 //!
 //! Start at [`run`].
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use report::terminal::sanitize;
-use report::trail::{CODE_SLOT, Recording};
-use serde::Serialize;
 use xtask::build::programs::Programs;
 use xtask::build::sandbox;
 use xtask::course::checkout;
 use xtask::course::source::Source;
-use xtask::system::files::{cannot_write, write_if_changed};
+use xtask::system::files::cannot_write;
 use xtask::system::lock::Lock;
 use xtask::system::meter::Meter;
 use xtask::system::stdout;
 use xtask::{Context, Failure};
 
 use copy::ProbedCopy;
-use listing::{Lister, Listing};
-use replay::{Probed, Replayed, Replayer};
+use replay::Replayer;
 use subject::{Code, Subject};
 
 pub use subject::run_as_wrapper_of_rustc;
@@ -37,12 +33,12 @@ pub use subject::run_as_wrapper_of_rustc;
 pub mod copy;
 mod excerpt;
 mod listing;
+mod marks;
+mod page;
 pub mod probes;
 mod replay;
 mod subject;
-
-/// The listings of a page take at most this many bytes. The earliest steps go without.
-const MAX_LISTED_BYTES: usize = 12_000_000;
+mod terminal;
 
 /// Step through a failure in your browser, with the lines of your code that ran in each step.
 #[derive(Debug, clap::Parser)]
@@ -67,29 +63,15 @@ pub struct Args {
     /// Print the path of the page without opening a browser
     #[arg(long)]
     no_open: bool,
+    /// For `watch`: print the steps as JSON, with their code as text for a terminal of this width.
+    #[arg(long, value_name = "COLUMNS", hide = true)]
+    steps_json: Option<usize>,
 }
 
 /// Reads a number as a report writes it: `1,187`, also with a fraction or with `ms`.
 fn step(text: &str) -> Result<u64, String> {
     let whole = text.trim().trim_end_matches("ms").trim_end().split('.').next().unwrap_or_default();
     whole.replace([',', '_'], "").parse().map_err(|_| "a step is a number, such as 7 or 1187".to_owned())
-}
-
-/// What a page gets. `code.js` of the crate `render` documents the JSON.
-#[derive(Serialize)]
-struct PageCode<'a> {
-    note: Option<&'a str>,
-    files: Vec<PageFile<'a>>,
-    panic_line: Option<usize>,
-    /// The number and the text of each call, if the run has no other steps.
-    calls: Vec<(usize, &'a str)>,
-    steps: BTreeMap<usize, Listing>,
-}
-
-#[derive(Serialize)]
-struct PageFile<'a> {
-    name: &'a str,
-    lines: Vec<&'a str>,
 }
 
 /// Replays a failure with probes, and opens its page or prints one of its steps.
@@ -118,76 +100,15 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let probed = replayer.probed(&mut copy, &original, &folder.join("probed"))?;
     meter.clear();
     if let Some(label) = args.at {
-        stdout::print(&step_as_text(&painted, &copy, &probed, &original.recording, label)?);
+        stdout::print(&terminal::step_as_text(&painted, &copy, &probed, &original.recording, label)?);
         return Ok(());
     }
-    add_code(&original, &copy, &probed)?;
+    if let Some(columns) = args.steps_json {
+        terminal::print_json(&painted, columns, &copy, &probed, &original.recording);
+        return Ok(());
+    }
+    page::add_code(&original, &copy, &probed)?;
     stdout::print(&format!("{}\n", checkout::relative(&context.root, &original.page)));
     probed.note.into_iter().for_each(|note| eprintln!("{note}"));
-    if !args.no_open && open::that_detached(&original.page).is_err() {
-        eprintln!("No browser could be started. Open that file in one, or print a step with --at.");
-    }
-    Ok(())
-}
-
-fn add_code(original: &Replayed, copy: &ProbedCopy, probed: &Probed) -> Result<(), Failure> {
-    let page = &original.page;
-    let (files, calls, steps) = Default::default();
-    let mut code = PageCode { note: probed.note, files, panic_line: original.panic_line(copy), calls, steps };
-    if let Some((map, recording)) = &probed.found {
-        code.files.extend(copy.files.iter().map(|it| PageFile { name: &it.name, lines: it.text.lines().collect() }));
-        let calls = recording.steps.iter().filter(|_| recording.is_of_calls);
-        code.calls.extend(calls.map(|step| (step.number, step.title.as_str())));
-        let mut lister = Lister::new(copy, map);
-        let mut room_bytes = MAX_LISTED_BYTES;
-        for (number, listing) in recording.steps.iter().rev().filter_map(|it| Some((it.number, lister.listing(it)?))) {
-            let Some(left_bytes) = room_bytes.checked_sub(json(&listing).len()) else {
-                code.note.get_or_insert("The run is long, so its earliest steps have no code.");
-                break;
-            };
-            room_bytes = left_bytes;
-            code.steps.insert(number, listing);
-        }
-    }
-    let filled = CODE_SLOT.replace("null", &json(&code).replace('<', "\\u003c"));
-    let written =
-        fs::read_to_string(page).and_then(|html| write_if_changed(page, &html.replacen(CODE_SLOT, &filled, 1)));
-    written.map(drop).map_err(|error| cannot_write(page, &error))
-}
-
-fn json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("its keys are strings or numbers")
-}
-
-/// All steps with this label.
-fn step_as_text(
-    context: &Context,
-    copy: &ProbedCopy,
-    probed: &Probed,
-    plain: &Recording,
-    label: u64,
-) -> Result<String, Failure> {
-    let recording = probed.found.as_ref().map_or(plain, |(_, recording)| recording);
-    let mut lister = probed.found.as_ref().map(|(map, _)| Lister::new(copy, map));
-    let mut parts = Vec::new();
-    for step in recording.steps.iter().filter(|step| step.label == Some(label)) {
-        let code = lister.as_mut().map(|lister| match lister.listing(step) {
-            Some(listing) => excerpt::text(context.paint, copy, lister, &listing),
-            None => format!("{}\n", context.paint.dim("    None of your code ran in this step.")),
-        });
-        parts.push(format!("{}\n{}", context.paint.strong(&sanitize(&step.title)), code.unwrap_or_default()));
-    }
-    if parts.is_empty() {
-        let labels = || recording.steps.iter().filter_map(|step| step.label);
-        let nearest = [labels().filter(|it| *it < label).max(), labels().filter(|it| *it > label).min()];
-        let nearest = Vec::from_iter(nearest.into_iter().flatten().map(|it| format!("`--at {it}`"))).join(" or ");
-        let advice = if nearest.is_empty() {
-            "It has no steps at all.".to_owned()
-        } else {
-            format!("The nearest is {nearest}.")
-        };
-        return Err(Failure::new(format!("This run has no step at {label}.\n\n{advice}")));
-    }
-    parts.extend(probed.note.map(|note| format!("{note}\n")));
-    Ok(parts.join("\n"))
+    if args.no_open { Ok(()) } else { terminal::open_page_or_steps(&painted, &subject.id, &copy, &probed, &original) }
 }

@@ -6,6 +6,7 @@ use report::trail::{EffectKind, Hit, RecordedStep, Stretch};
 use serde::Serialize;
 
 use crate::copy::ProbedCopy;
+use crate::marks::{Mark, Marker};
 use crate::probes::{Map, Probe, ProbeKind};
 
 /// This many lines in a row that did not run are still shown.
@@ -52,6 +53,11 @@ pub enum Row {
         /// Its number.
         line: usize,
     },
+    /// A line of which no probe tells whether it ran.
+    Unmarked {
+        /// Its number.
+        line: usize,
+    },
     /// Lines that did not run.
     Folded {
         /// The number of the first.
@@ -87,8 +93,8 @@ pub struct Lister<'a> {
     map: &'a Map,
     /// The lines of each file.
     lines: Vec<Vec<&'a str>>,
-    /// For each function, its lines that have code. Each has the probes that say whether it ran.
-    owners: Vec<BTreeMap<usize, Vec<usize>>>,
+    /// For each function, what tells which of its lines ran.
+    markers: Vec<Marker>,
     /// The files by the names that the compiler has for their copies.
     files: BTreeMap<String, Option<usize>>,
 }
@@ -97,16 +103,9 @@ impl<'a> Lister<'a> {
     /// For the probes of this map.
     pub fn new(copy: &'a ProbedCopy, map: &'a Map) -> Self {
         let lines = Vec::from_iter(copy.files.iter().map(|file| Vec::from_iter(file.text.lines())));
-        let owners_of = |(index, function): (usize, &crate::probes::Function)| {
-            let probes = Vec::from_iter(map.probes.iter().enumerate().filter(|(_, probe)| probe.function == index));
-            let is_code = |line: &usize| {
-                let text = lines[function.file][line - 1].trim_start();
-                !text.is_empty() && !text.starts_with("//")
-            };
-            function.lines.clone().filter(is_code).map(|line| (line, owners(&probes, line))).collect()
-        };
-        let owners = map.functions.iter().enumerate().map(owners_of).collect();
-        Lister { copy, map, lines, owners, files: BTreeMap::new() }
+        let marker = |index| Marker::new(map, index, &lines[map.functions[index].file]);
+        let markers = (0..map.functions.len()).map(marker).collect();
+        Lister { copy, map, lines, markers, files: BTreeMap::new() }
     }
 
     /// The text of a line.
@@ -166,14 +165,18 @@ impl<'a> Lister<'a> {
         let mut at_ms = stretch.at_ms;
         let excerpt = |function: usize| {
             let file = self.map.functions[function].file;
-            let row = |(&line, owners): (&usize, &Vec<usize>)| {
+            let row = |(line, mark): (usize, Mark)| {
                 let notes = notes.remove(&(file, line)).unwrap_or_default();
-                let has_run = !notes.is_empty() || owners.iter().any(|probe| hits.contains_key(probe));
-                if has_run { Row::Ran { line, notes } } else { Row::Skipped { line } }
+                match mark {
+                    Mark::Ran => Row::Ran { line, notes },
+                    _ if !notes.is_empty() => Row::Ran { line, notes },
+                    Mark::Skipped => Row::Skipped { line },
+                    Mark::Unknown => Row::Unmarked { line },
+                }
             };
-            let mut rows = Vec::from_iter(self.owners[function].iter().map(row));
+            let mut rows = Vec::from_iter(self.markers[function].marks(&hits).map(row));
             let is_only_closing = |row: &Row| match row {
-                Row::Ran { line, .. } | Row::Skipped { line } => {
+                Row::Ran { line, .. } | Row::Skipped { line } | Row::Unmarked { line } => {
                     self.line(file, *line).chars().all(|it| " \t});,".contains(it))
                 }
                 Row::Folded { .. } => false,
@@ -185,17 +188,6 @@ impl<'a> Lister<'a> {
         };
         functions.into_iter().map(excerpt).collect()
     }
-}
-
-/// The probes that say whether a line ran: those that begin in it, or else that of the innermost code around it.
-fn owners(probes: &[(usize, &Probe)], line: usize) -> Vec<usize> {
-    let beginning =
-        Vec::from_iter(probes.iter().filter(|(_, it)| *it.lines.start() == line).map(|(number, _)| *number));
-    if !beginning.is_empty() {
-        return beginning;
-    }
-    let around = probes.iter().rfind(|(_, probe)| probe.lines.contains(&line));
-    Vec::from_iter(around.map(|(number, _)| *number))
 }
 
 fn note_of(probe: &Probe, hit: &Hit) -> Option<Note> {

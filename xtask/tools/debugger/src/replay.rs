@@ -153,9 +153,7 @@ impl Replayer<'_> {
         let result = supervise::run(&job, &|_, _, _| {}).checks.remove(0);
         let read = |page: &String| {
             let file = Path::new(page).with_extension(trail::ENDING);
-            let recording = serde_json::from_slice(&fs::read(&file).ok()?).ok();
-            let _ = fs::remove_file(file);
-            Some((PathBuf::from(page), recording?))
+            Some((PathBuf::from(page), serde_json::from_slice(&fs::read(file).ok()?).ok()?))
         };
         match result.page.as_ref().and_then(read) {
             Some((page, recording)) => Ok(Replayed { page, recording, result }),

@@ -118,7 +118,7 @@ pub(super) fn leaves<'a>(path: &str, text: &'a str) -> Vec<(String, &'a str)> {
 }
 
 /// Each change within the value at `path`, such as `term: 1 → 2`.
-pub(super) fn changes(path: &str, before: &str, after: &str) -> Vec<String> {
+pub(crate) fn changes(path: &str, before: &str, after: &str) -> Vec<String> {
     if before == after {
         return Vec::new();
     }

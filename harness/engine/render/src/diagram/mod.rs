@@ -49,7 +49,7 @@
 //! Every character counts as one column wide. Labels and notes are written by the worlds of this course, in characters
 //! for which that holds; an East Asian or an emoji character would shift the rest of its row.
 
-mod changes;
+pub(crate) mod changes;
 mod claims;
 #[cfg(test)]
 mod cluster_tests;

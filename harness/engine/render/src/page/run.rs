@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use report::play::TornLinks;
-use report::trail::{RecordedStep, Recording};
+use report::trail::{Outcome, RecordedStep, Recording};
 use serde::Serialize;
 use sim::inspect::{Anchor, Changed};
 use sim::{EventId, Kind, Lane, Tone, Trace};
@@ -12,10 +12,12 @@ use sim::{EventId, Kind, Lane, Tone, Trace};
 use super::held::{NodeTracks, StateForm, Window};
 use super::steps::{self, DeedKind, PageStep};
 use super::{Report, Story};
+use crate::diagram::changes::changes;
 use crate::diagram::excerpt::Excerpt;
 use crate::diagram::lane_names::short_name;
 use crate::diagram::selection::{Selection, down_at_first};
 use crate::run::numbered;
+use crate::steps::SteppedRun;
 
 /// A page begins with this many events, and is tried with fewer while it is too large.
 pub(super) const MAX_EVENTS: usize = 6_000;
@@ -26,6 +28,8 @@ const MAX_EARLIER_FAULTS: usize = 100;
 /// The steps that a page may have.
 pub(super) struct Run<'a> {
     story: &'a Story<'a>,
+    /// The steps of handlers, if the run was inspected.
+    handlers: Option<SteppedRun<'a>>,
     steps: Vec<PageStep>,
     /// The number of the step at which the promise breaks.
     focus: Option<usize>,
@@ -52,8 +56,10 @@ impl<'a> Run<'a> {
         let focus = story.focus.filter(|focus| (focus.0 as usize) < trace.events.len());
         let reported = report.events.iter().chain(report.rows.iter().flatten()).chain(story.because).chain(&focus);
         let reported = BTreeSet::from_iter(reported.copied().filter(|id| (id.0 as usize) < trace.events.len()));
-        let (mut steps, last) = if trace.is_inspected() {
-            let steps = steps::of_handlers(trace, focus.filter(|_| report.has_a_remark));
+        let remark = if report.has_a_remark { focus } else { None };
+        let handlers = trace.is_inspected().then(|| SteppedRun::of(trace, remark));
+        let (mut steps, last) = if let Some(handlers) = &handlers {
+            let steps = steps::of_handlers(handlers);
             let last = steps.len();
             (steps, last)
         } else {
@@ -77,7 +83,7 @@ impl<'a> Run<'a> {
             step.into_iter().for_each(|step| step.links = Some(torn_links(trace, &cut.links)));
         }
         let focus = focus.and_then(|focus| steps.iter().find(|step| step.events.contains(&focus))).map(|it| it.number);
-        Run { story, steps, focus, last }
+        Run { story, handlers, steps, focus, last }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -141,11 +147,18 @@ impl<'a> Run<'a> {
         recording.digest = digest(trace);
         recording.is_of_calls = self.is_empty();
         let steps = self.steps_of(&window(self.story, MAX_EVENTS));
+        recording.opening = self.opening(&steps);
+        recording.focus = self.focus;
         for step in &steps {
             let mut recorded = RecordedStep::default();
             recorded.number = step.number;
             recorded.label = if is_short { step.row.map(|row| row as u64) } else { Some(step.at_us / 1_000) };
             recorded.title = step.title(trace);
+            recorded.at_ms = Some(step.at_us / 1_000);
+            recorded.sender = step.cause.other.map(|(number, _)| number);
+            let states = self.handlers.as_ref().and_then(|run| run.steps[step.number - 1].states);
+            let changed = states.into_iter().flat_map(|(before, after)| changes("", before, after));
+            recorded.outcomes = changed.map(Outcome::Change).chain(step.outcomes(trace)).collect();
             let sends = step.effects.iter().filter(|effect| effect.kind == DeedKind::Send);
             let to = |peer: Option<u16>| peer.map_or("", |lane| short_name(&trace.lanes[usize::from(lane)]));
             recorded.sends =

@@ -6,10 +6,12 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use report::trail::Outcome;
 use serde::Serialize;
 use sim::{EventId, Kind, Lane, Life, Tone, Trace};
 
 use crate::canvas::clipped;
+use crate::diagram::lane_names::short_name;
 use crate::diagram::summary::message_kind;
 use crate::disks;
 use crate::explain::{ms_of_us, plural};
@@ -108,6 +110,29 @@ impl Deed {
         Deed { name: Some(message_kind(label)), peer: peer.map(|lane| lane.0), ..Deed::new(kind, label) }
     }
 
+    /// This effect of a step with that cause. A step that is only a send has the message in its title.
+    fn outcome(&self, trace: &Trace, cause: DeedKind) -> Option<Outcome> {
+        let words = &self.words;
+        let peer = self.peer.map(|lane| short_name(&trace.lanes[usize::from(lane)]));
+        let lost = self
+            .why_lost
+            .as_ref()
+            .map(|why| if why.starts_with("lost") { why.clone() } else { format!("lost: {why}") });
+        Some(match (self.kind, peer, lost) {
+            (DeedKind::Send, _, lost) if cause == DeedKind::Send => Outcome::Fault(lost?),
+            (DeedKind::Send, Some(peer), Some(lost)) => Outcome::Fault(format!("sends {words} to {peer} ({lost})")),
+            (DeedKind::Send, Some(peer), None) => Outcome::Effect(format!("sends {words} to {peer}")),
+            (DeedKind::Output, Some(peer), _) => Outcome::Effect(format!("tells {peer}: {words}")),
+            (DeedKind::OwnMessage, ..) => Outcome::Effect(format!("gets its own {words}")),
+            (DeedKind::Write, ..) => Outcome::Effect(format!("disk: {words}")),
+            (DeedKind::Sync, ..) => Outcome::Effect("syncs its disk".to_owned()),
+            (DeedKind::SetTimer, ..) => Outcome::Effect(format!("sets timer {words}")),
+            (DeedKind::CancelTimer, ..) => Outcome::Effect(format!("cancels timer {words}")),
+            (DeedKind::Crash, ..) => Outcome::Fault(format!("in the middle of this handler, it {words}")),
+            _ => Outcome::Effect(words.clone()),
+        })
+    }
+
     fn note(kind: DeedKind, words: &str, tone: Tone) -> Self {
         Deed { tone: (tone != Tone::Plain).then_some(tone), ..Deed::new(kind, words) }
     }
@@ -126,11 +151,17 @@ impl PageStep {
             _ => format!("{own}: {words}"),
         }
     }
+
+    /// Its effects and prints, in words.
+    pub fn outcomes(&self, trace: &Trace) -> impl Iterator<Item = Outcome> {
+        let effects = self.effects.iter().filter_map(|effect| effect.outcome(trace, self.cause.kind));
+        effects.chain(self.prints.iter().cloned().map(Outcome::Print))
+    }
 }
 
-/// All steps of an inspected run. `remark` is an event that belongs to no handler.
-pub(super) fn of_handlers(trace: &Trace, remark: Option<EventId>) -> Vec<PageStep> {
-    let run = SteppedRun::of(trace, remark);
+/// All steps of an inspected run.
+pub(super) fn of_handlers(run: &SteppedRun) -> Vec<PageStep> {
+    let trace = run.trace;
     let other = |index: usize| (index + 1, run.steps[index].at_us);
     let mut steps = Vec::from_iter(run.steps.iter().enumerate().map(|(index, step)| {
         let mut effects = Vec::from_iter(step.effects.iter().take(MAX_EFFECTS).map(|it| effect(it, other)));

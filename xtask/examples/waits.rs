@@ -13,6 +13,8 @@
 //! - `watch` measures the time from a save of right code until `cargo xtask watch ID` draws the verdict on a pseudo
 //!   terminal: the median of five. Each save interrupts the deep check. It is compared with the watch mode of
 //!   rustlings, which is timed right afterwards, and with `rustlings run intro2`.
+//! - `news` measures the time from a save of a mutant until `watch` says that its last failure still fails: the median
+//!   of five. It is compared with the watch mode of rustlings.
 //! - `debug` times `cargo xtask debug ID` on a mutant, once its tool is built: the median of three, each after a save
 //!   and its failing `check`, with which it is compared.
 //! - `book` measures the time from the clone until `book --tour` serves the text, and until the first puzzle runs; then
@@ -21,7 +23,7 @@
 //! - `test` times `cargo xtask test` on a fresh clone. It is compared with `first`.
 //!
 //! Without names it runs all parts, and without `--exercises` it times all exercises. `--of FOLDER` measures another
-//! checkout, such as a release. `watch` needs Linux or macOS. Its times include the wait for an editor to finish
+//! checkout, such as a release. `watch` and `news` need Linux or macOS. Their times include the wait for an editor to finish
 //! writing: 20 to 40 ms in `watch`, and 200 ms in rustlings. So the ratio to `rustlings run`, which does not wait,
 //! is the stricter one.
 //!
@@ -65,6 +67,8 @@ enum Part {
     Saves,
     /// From a save of right code to its verdict in `watch`.
     Watch,
+    /// From a save of wrong code to the news about its last failure in `watch`.
+    News,
     /// From a failing check to its page in `debug`.
     Debug,
     /// The first `check --solutions`, and the second.
@@ -125,23 +129,26 @@ struct Watcher<'a> {
     file: &'a Path,
     /// What it draws when a check begins.
     begins: &'a str,
-    /// What it draws when the code passes.
-    passes: &'a str,
+    /// What it draws at the moment that is timed.
+    awaited: &'a str,
+    /// What it draws when the check is over, if that is later.
+    ends: Option<&'a str>,
 }
 
 impl Watcher<'_> {
-    /// The median of the seconds from a save of this code to its verdict on the screen.
+    /// The median of the seconds from a save of this code to the awaited text on the screen.
     fn save_s(self, code: &str) -> f64 {
         save(self.file, code, 0);
         let mut terminal = Terminal::start(self.command);
-        terminal.wait_for(self.passes);
+        terminal.wait_for(self.ends.unwrap_or(self.awaited));
         thread::sleep(PAUSE);
         let timed = |nth| {
             let began = Instant::now();
             save(self.file, code, nth);
             terminal.wait_for(self.begins);
-            terminal.wait_for(self.passes);
+            terminal.wait_for(self.awaited);
             let seconds = began.elapsed().as_secs_f64();
+            self.ends.into_iter().for_each(|text| terminal.wait_for(text));
             thread::sleep(PAUSE);
             seconds
         };
@@ -179,7 +186,7 @@ impl Rustlings {
         fs::write(self.folder.join(".rustlings-state.txt"), state).expect("the folder is ours");
         let command = command(&self.folder, &[&self.program]);
         let file = &self.file();
-        Watcher { command, file, begins: "Checking the exercise", passes: "Exercise done" }.save_s(HELLO)
+        Watcher { command, file, begins: "Checking the exercise", awaited: "Exercise done", ends: None }.save_s(HELLO)
     }
 
     fn file(&self) -> PathBuf {
@@ -286,11 +293,21 @@ impl Checkout {
         );
     }
 
+    fn news(&self, (chapter, exercise): (&Chapter, &Exercise), rustlings: &Rustlings) {
+        let command = command(&self.root, &["cargo", "xtask", "watch", &exercise.id]);
+        let file = &self.file("exercises", chapter, exercise);
+        let watcher = Watcher { command, file, begins: "checking", awaited: "still fails", ends: Some("Failed check") };
+        let news_s = watcher.save_s(&self.mutants((chapter, exercise), 1)[0]);
+        let watch_s = rustlings.watch_s();
+        let ratio = news_s / watch_s;
+        println!("{:20} {news_s:5.2} s to the news, {ratio:4.1} × {watch_s:.2} s of rustlings' watch", exercise.id);
+    }
+
     /// The time of right code in `watch`, as a multiple of that in rustlings' watch mode.
     fn watch(&self, (chapter, exercise): (&Chapter, &Exercise), rustlings: &Rustlings) -> f64 {
         let command = command(&self.root, &["cargo", "xtask", "watch", &exercise.id]);
         let file = &self.file("exercises", chapter, exercise);
-        let watcher = Watcher { command, file, begins: "checking", passes: " passes: " };
+        let watcher = Watcher { command, file, begins: "checking", awaited: " passes: ", ends: None };
         let ours_s = watcher.save_s(&self.solution(chapter, exercise));
         let watch_s = rustlings.watch_s();
         let run_s = median((1..=SAVES).map(|nth| rustlings.save_s(nth)).collect());
@@ -339,7 +356,7 @@ fn main() {
     let source = options.of.clone().unwrap_or_else(|| checkout::root().expect("it runs in a checkout"));
     let work = env::temp_dir().join(format!("faultlines-waits-{}", std::process::id()));
     fs::create_dir_all(&work).expect("the temporary folder can be written");
-    if [Part::First, Part::Saves, Part::Watch, Part::Debug].into_iter().any(wants) {
+    if [Part::First, Part::Saves, Part::Watch, Part::News, Part::Debug].into_iter().any(wants) {
         let rustlings = Rustlings::install(&work);
         let clone = Checkout::of(&source, &work, "course");
         clone.first(&rustlings);
@@ -352,6 +369,9 @@ fn main() {
         }
         if wants(Part::Watch) && !exercises.is_empty() {
             time_watch(&clone, &exercises, &rustlings);
+        }
+        if wants(Part::News) {
+            exercises.iter().for_each(|exercise| clone.news(*exercise, &rustlings));
         }
         if wants(Part::Debug) {
             exercises.iter().for_each(|exercise| clone.debug(*exercise));

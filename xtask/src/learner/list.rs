@@ -9,16 +9,18 @@ use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
 use crate::course::lookup::Pair;
-use crate::course::progress::{self, Progress, Sources, source_folder};
+use crate::course::progress::{self, Progress, source_folder};
 use crate::course::route::Route;
 use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Course, Exercise, Staged, stub, unwritten};
 use crate::system::{files, wrap};
 use crate::{Context, Exit, Failure, show};
 
+mod menu;
 mod syllabus;
 mod table;
 
+pub use menu::Menu;
 use table::table;
 
 /// What one can ask `--state` for.
@@ -89,17 +91,6 @@ pub fn run(context: &Context, args: &ListArgs) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// The whole list, as a page.
-pub fn all(context: &Context, progress: &Progress) -> String {
-    of_route(context, &Route::new(&context.course, None, progress, &Sources::now(&context.root, &context.course)))
-}
-
-/// The list of a syllabus, as a page.
-pub fn of_syllabus(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
-    let sources = Sources::now(&context.root, &context.course);
-    of_route(context, &Route::new(&context.course, Some(followed), progress, &sources))
-}
-
 /// The list of the learner's syllabus, or else of the whole course.
 pub(crate) fn of_route<'a>(context: &'a Context, route: &Route<'a>) -> String {
     let Some(followed) = route.followed() else { return page(context, route, None) };
@@ -142,7 +133,10 @@ fn spoken(state: State) -> String {
     state.name().replace('_', " ")
 }
 
+#[derive(Clone)]
 struct Row {
+    /// The exercise that one goes to by choosing this row.
+    exercise: Option<String>,
     id: String,
     title: String,
     /// Whether the title gets a line of its own if there is no room for its column.
@@ -160,10 +154,22 @@ struct Row {
 impl Row {
     fn heading(id: String, title: String, state: String, look: Look) -> Row {
         let [points, checked] = [String::new(), String::new()];
-        Row { id, title, keeps_title: false, state, remark: "", points, checked, has_changed: false, look }
+        Row {
+            exercise: None,
+            id,
+            title,
+            keeps_title: false,
+            state,
+            remark: "",
+            points,
+            checked,
+            has_changed: false,
+            look,
+        }
     }
 }
 
+#[derive(Clone, Copy)]
 enum Look {
     Heading,
     State(State),
@@ -243,6 +249,7 @@ fn row<'a>(root: &Path, (chapter, exercise): Pair<'a>, state: State, route: &Rou
         _ => spoken(state),
     };
     Row {
+        exercise: Some(exercise.id.clone()),
         id: format!("  {}", exercise.id),
         title: exercise.title.clone(),
         keeps_title: route.next().is_some_and(|next| next.chapter.id == chapter.id),
@@ -271,6 +278,7 @@ fn stage_row<'a>(stage: Staged<'a>, route: &Route<'a>) -> Row {
         _ => ("later", State::Of(ExerciseStatus::NotStarted)),
     };
     Row {
+        exercise: None,
         id: format!("    {} {}", stage.number, stage.stage.name),
         title: stage.stage.title.clone(),
         keeps_title: false,
@@ -289,6 +297,7 @@ mod tests {
     use testkit::Scratch;
 
     use super::*;
+    use crate::course::progress::Sources;
     use crate::course::progress::record;
     use crate::course::progress::tests::{BOTH, course, staged_course, stopped_at_the_second_stage, summary};
 
@@ -418,6 +427,7 @@ mod tests {
     #[test]
     fn a_pipe_gets_no_colour_and_no_line_is_longer_than_eighty_columns() {
         let long = Row {
+            exercise: None,
             id: "  a_rather_long_exercise_id".to_owned(),
             title: "A title that has a good deal more words than any of the others".to_owned(),
             keeps_title: true,

@@ -3,11 +3,11 @@
 //! Three things talk at once: the keyboard, the files, and the run that is going on. Keyboard and run have a thread each
 //! that only sends; one loop takes the messages in order, looks at the files before each, asks [`model`] what to do, and does it.
 //!
-//! - [`model`]: what happens next, without any terminal; [`screen`]: the page as text.
+//! - [`model`]: what happens next, without any terminal; `content`: what a view shows; [`screen`]: the page as text.
 //! - [`saves`]: files that change; [`terminal`]: the terminal, and restoring it; `keys`: what the last line offers.
 //! - `result`: the last result as text; `reader`: the lessons; `question`: the one that ends an exercise.
 //! - `syllabus`: what is checked, and what comes next, with or without one.
-//! - `debugger`: the key that opens a failure in the debugger.
+//! - `debugger`: the failure that is shown; [`steps`]: the screen of its run; `first_look`: that run again, after a save.
 //! - `background`: the deep check after a pass. A bug that it finds replaces the result.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -18,7 +18,6 @@ use std::time::{Duration, Instant};
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use crate::build::compile;
 use crate::cli::WatchArgs;
 use crate::course::paths;
 use crate::course::progress::{self, Progress, Sources, Standing};
@@ -27,26 +26,28 @@ use crate::course::source::Source;
 use crate::course::syllabus::{Followed, Guide};
 use crate::course::{Chapter, Exercise, checkout, lookup, stories, target};
 use crate::learner::habits;
-use crate::learner::{hint, list, reset, solution};
+use crate::learner::{hint, list, reset};
+use crate::show;
 use crate::show::guide::Pointer;
-use crate::show::{self, Body};
 use crate::supervise::grade::{self, Request};
 use crate::supervise::prepare::Preparer;
+use crate::system::interrupt;
 use crate::system::meter::Meter;
-use crate::system::{interrupt, wrap};
 use crate::{Context, Exit, Failure};
 
 use background::Background;
 use debugger::Debugger;
-use model::{Action, Event, Model, Scope, Scroll, View};
+use first_look::FirstLook;
+use model::{Action, Event, Key, Model, Scope, Scroll, View};
 use question::Asking;
 use reader::Reader;
 use result::Shown;
 use saves::Saves;
-use screen::{Screen, Size};
 
 mod background;
+mod content;
 mod debugger;
+mod first_look;
 mod keys;
 pub mod model;
 mod question;
@@ -54,6 +55,7 @@ mod reader;
 mod result;
 pub mod saves;
 pub mod screen;
+pub mod steps;
 mod syllabus;
 pub mod terminal;
 
@@ -117,6 +119,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         preparer: Preparer::default(),
         background: Background::default(),
         debugger: Debugger::default(),
+        first_look: FirstLook::default(),
+        menu: list::Menu::default(),
         goes_deep: !args.no_deep,
         has_solutions: checkout::need_solutions(&context.root).is_ok(),
         started: Instant::now(),
@@ -176,6 +180,9 @@ struct Watch<'c> {
     preparer: Preparer,
     background: Background,
     debugger: Debugger,
+    first_look: FirstLook,
+    /// The list, as of when it was opened.
+    menu: list::Menu,
     /// Whether a pass is followed by a deep check.
     goes_deep: bool,
     /// False in a handout.
@@ -216,6 +223,7 @@ impl Watch<'_> {
             let saved = self.saves.poll(self.model.current_index(), now_ms());
             if !saved.is_empty() {
                 self.background.stop();
+                self.first_look.forget_news();
                 self.started = Instant::now();
                 let actions = self.model.handle(Event::Saved(saved), now_ms());
                 self.act(actions)?;
@@ -241,6 +249,8 @@ impl Watch<'_> {
                 }
                 Err(RecvTimeoutError::Timeout) => continue,
             };
+            let lacks_browser = self.model.behind() == Some(View::Steps) && !steps::has_a_browser();
+            let event = if event == Event::Key(Key::Debug) && lacks_browser { Event::Key(Key::Open) } else { event };
             let actions = self.model.handle(event, now_ms());
             if self.act(actions)? {
                 return Ok(());
@@ -262,7 +272,12 @@ impl Watch<'_> {
                     self.turn();
                 }
                 Action::Hint => self.next_hint(),
-                Action::Debug => self.debugger.start(),
+                Action::Debug => self.debugger.open_page(),
+                Action::Step(wanted) => self.debugger.stepper_mut().into_iter().for_each(|it| it.make(wanted)),
+                Action::Choose => {
+                    let actions = self.model.choose(self.menu.selected());
+                    self.act(actions)?;
+                }
                 Action::Reset => self.reset(),
                 Action::Scroll(scroll) => self.scroll(scroll),
                 Action::Draw => self.draw()?,
@@ -275,6 +290,7 @@ impl Watch<'_> {
     fn follow(&mut self) {
         self.result = Shown::default();
         self.debugger.follow(None);
+        self.first_look = FirstLook::default();
         self.hint.clear();
         self.load_question();
         self.enter();
@@ -297,10 +313,20 @@ impl Watch<'_> {
         self.known = known.iter().flatten().map(|note| show::note(context.paint, note)).collect();
         self.meter = Arc::new(Meter::silent());
         let meter = Arc::clone(&self.meter);
+        let first_look = self.first_look.begin();
+        self.debugger.follow(None);
         thread::spawn(move || {
             let ended = catch_unwind(AssertUnwindSafe(|| {
                 let request = request(&context, &targets)?;
-                grade::Work::read(&context, &request).grade_and_go_on(&context, &meter, Some(&earlier))
+                let mut work = grade::Work::read(&context, &request);
+                if let (Scope::One, Some((failure, replayed))) = (scope, first_look) {
+                    let sender = sender.clone();
+                    work = work.replaying_first(failure, move |result| {
+                        let _ = replayed.set(result);
+                        let _ = sender.send(Message::Event(Event::Tick));
+                    });
+                }
+                work.grade_and_go_on(&context, &meter, Some(&earlier))
             }));
             // Nobody listens any more when the learner has left.
             let _ = sender.send(Message::Ended(ended.map(Box::new)));
@@ -319,7 +345,10 @@ impl Watch<'_> {
         let took = format!("{:.1} s", self.started.elapsed().as_secs_f64());
         match self.ended.take() {
             Some(Ok(grade::Graded { summary, ungraded, deep })) => {
-                self.debugger.follow(Some(&summary));
+                if let (Scope::One, Some(only)) = (self.scope, summary.exercises().next()) {
+                    self.debugger.follow(show::check_to_explain(only));
+                    self.first_look.follow(only);
+                }
                 let earlier = self.progress.clone();
                 let standing = Standing { earlier, ungraded, ..self.record(&summary) };
                 self.result = self.shown(&summary, &standing, &took);
@@ -335,6 +364,8 @@ impl Watch<'_> {
             }
             None => {}
         }
+        let details = (!self.result.details.is_empty()).then_some(View::Details);
+        self.model.offer_behind(if self.debugger.has_a_failure() { Some(View::Steps) } else { details });
         // The notes are shown with this result, and disappear with it.
         self.result.body.above.insert_str(0, &self.notes_text());
         self.scroll_to_result();
@@ -406,91 +437,10 @@ impl Watch<'_> {
     fn scroll(&mut self, scroll: Scroll) {
         // The names of the lanes and the line that counts the rest take rows too.
         let page = self.window.saturating_sub(3).max(1);
-        self.scroll = Some(match scroll {
-            Scroll::Up => self.top.saturating_sub(1),
-            Scroll::Down => self.top + 1,
-            Scroll::PageUp => self.top.saturating_sub(page),
-            Scroll::PageDown => self.top + page,
-        });
-    }
-
-    fn draw(&mut self) -> Result<(), Failure> {
-        let (columns, rows) = wrap::terminal_size();
-        let size = Size { columns: usize::from(columns.max(10)), rows: usize::from(rows.max(5)) };
-        let Shown { points, status, body, next, .. } = self.open_page(size.columns).unwrap_or_else(|| self.content());
-        let next = if self.debugger.line().is_empty() { next } else { format!("{}\n{next}", self.debugger.line()) };
-        let course = &self.context.course;
-        let (chapter, exercise) = self.pair();
-        let bar = show::bar::of_route(course, &self.route(), (chapter, exercise));
-        let mut screen = Screen {
-            title: &self.result.title.clone().unwrap_or_else(|| format!("{}: {}", exercise.id, exercise.title)),
-            points: &points,
-            bar: &bar,
-            status: &status,
-            body: &body,
-            next: &next,
-            keys: &[],
-        };
-        // The keys depend on whether the end of the body is in view, and the body does not depend on them.
-        let has_text_below = screen.draw(self.context.paint, size, self.scroll).has_text_below;
-        let keys = self.keys(has_text_below);
-        screen.keys = &keys;
-        let page = screen.draw(self.context.paint, size, self.scroll);
-        self.model.show_text_below(has_text_below);
-        self.model.offer_choices(self.choices());
-        (self.top, self.window) = (page.scroll, page.window);
-        let gone = |error: std::io::Error| Failure::new(format!("The terminal can't be written: {error}."));
-        self.terminal.show(&page.text, size.columns).map_err(gone)
-    }
-
-    fn content(&self) -> Shown {
-        let paint = self.context.paint;
-        let (_, exercise) = self.pair();
-        let Shown { points, mut status, body: result, next, .. } = match self.model.running() {
-            Some(scope) => {
-                let next = if scope == Scope::One { show::edit(&self.context, exercise, "") } else { String::new() };
-                Shown { next, ..Shown::new(self.waiting(scope), self.known.clone()) }
-            }
-            None => self.background.beside(&self.context, &exercise.id, &self.result),
-        };
-        let notes = self.notes_text();
-        let body = match self.model.view() {
-            View::Result | View::Lesson(_) | View::FinePrint => {
-                result.below(&(notes + &self.invitation() + &self.question()))
-            }
-            View::Answer(index) => Body::from(self.answer(index)),
-            View::Hint => result.below(&format!("{notes}{}\n", self.hint)),
-            View::List => {
-                status = paint.dim("as of the last check of each");
-                Body::from(match &self.followed {
-                    Some(followed) => list::of_syllabus(&self.context, followed, &self.progress),
-                    None => list::all(&self.context, &self.progress),
-                })
-            }
-            View::Solution => {
-                let (chapter, exercise) = self.pair();
-                let page = solution::page(&self.context, chapter, exercise, self.last_stage());
-                Body::from(page.unwrap_or_else(|failure| failure.to_string()))
-            }
-            View::Question => {
-                status = paint.fault(&format!("Put the stub of {} back? [y/N]", exercise.id));
-                Body::from("What you have now is kept under a dated name.".to_owned())
-            }
-        };
-        let shows_result = matches!(self.model.view(), View::Result | View::Hint);
-        Shown { points, next: if shows_result { next } else { String::new() }, ..Shown::new(status, body) }
-    }
-
-    fn waiting(&self, scope: Scope) -> String {
-        let what = match scope {
-            Scope::One => "checking",
-            Scope::All => "checking the whole course",
-        };
-        let seconds = self.started.elapsed().as_secs();
-        let step = self.meter.message();
-        let long = if step == compile::WAITING || seconds >= 5 { format!("  {step}") } else { String::new() };
-        let elapsed = if seconds >= 1 { format!(" {seconds} s") } else { String::new() };
-        self.context.paint.dim(&format!("{what}…{elapsed}{long}"))
+        match self.model.view() {
+            View::List => self.menu.select(|selected| scroll.applied_to(selected, page / 2)),
+            _ => self.scroll = Some(scroll.applied_to(self.top, page)),
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! What a learner is told about the deep check of an exercise that passes.
 
+use report::{CheckResult, Summary};
+
 use super::layout::wrapped;
 use crate::Paint;
 use crate::supervise::grade::deep::{Coverage, MAX_MINUTES};
@@ -11,6 +13,20 @@ fn command(id: &str) -> String {
 /// The line with which `check` names the command.
 pub(super) fn suggestion(id: &str) -> String {
     format!("look for rarer bugs: {}\n", command(id))
+}
+
+/// What `check --deep` says about itself, and an empty line; nothing if it has made no run.
+pub(super) fn extent(summary: &Summary) -> String {
+    let checks = || summary.exercises().flat_map(|exercise| &exercise.checks);
+    match checks().map(|check| check.schedules).sum::<u64>() {
+        0 => String::new(),
+        schedules if checks().all(CheckResult::holds) => format!("{}\n\n", no_bug_in(schedules)),
+        schedules => format!("This was a deep check, which has tried {schedules} schedules.\n\n"),
+    }
+}
+
+fn no_bug_in(schedules: u64) -> String {
+    format!("A deep check found no bug in {schedules} schedules.")
 }
 
 /// While it runs in the background.
@@ -28,7 +44,7 @@ pub fn progress(paint: Paint, coverage: Coverage) -> String {
 /// After it has found nothing.
 pub fn nothing_found(paint: Paint, id: &str, coverage: Coverage) -> String {
     let Coverage { finished, checks, schedules, .. } = coverage;
-    let found = format!("A deep check found no bug in {schedules} schedules.");
+    let found = no_bug_in(schedules);
     if finished == checks {
         return format!("{found}\n");
     }
@@ -49,6 +65,22 @@ pub fn bug_status(paint: Paint, id: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_deep_check_says_that_it_was_deep_whatever_its_verdict() {
+        let told = |status, schedules| {
+            let mut exercise = crate::show::tests::broken();
+            exercise.checks = vec![CheckResult { schedules, ..CheckResult::new("it_works", status, "") }; 2];
+            let (id, title) = Default::default();
+            extent(&Summary::new(
+                vec![report::ChapterResult { id, title, passed: false, exercises: vec![exercise] }],
+                1,
+            ))
+        };
+        assert_eq!(told(report::CheckStatus::Holds, 35), "A deep check found no bug in 70 schedules.\n\n");
+        assert!(told(report::CheckStatus::Violated, 35).starts_with("This was a deep check"));
+        assert_eq!(told(report::CheckStatus::NotImplemented, 0), "");
+    }
 
     #[test]
     fn a_deep_check_that_was_cut_short_says_so_and_names_the_whole_one() {

@@ -10,7 +10,7 @@ use crate::system::wrap;
 use crate::{Context, Paint};
 
 /// The key that opens the lesson in `watch`.
-pub const LESSON_KEY: char = 'e';
+pub const LESSON_KEY: &str = "e";
 
 /// How the learner is told to open a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub enum Pointer {
 
 /// The words `press e`, with the key highlighted.
 pub fn press(context: &Context) -> String {
-    format!("press {}", context.paint.strong(&LESSON_KEY.to_string()))
+    format!("press {}", context.paint.strong(LESSON_KEY))
 }
 
 /// The command that opens this reading.
@@ -84,7 +84,8 @@ pub fn after_chapter(
     });
     let open = chapter.exercises.iter().filter(|it| !it.warm_up && !progress.passed(&it.id));
     let ids = open.map(|exercise| exercise.id.as_str()).collect::<Vec<_>>().join(", ");
-    let further = (!ids.is_empty())
+    // In `watch` they are in the list, from which one can choose them.
+    let further = (!ids.is_empty() && matches!(pointer, Pointer::Command))
         .then(|| wrap::hanging(&ids, "  to go further: ", &" ".repeat(17), paint.columns().or(Some(80))));
     let places: String = pages.chain(further).collect();
     let gap = if places.is_empty() { "" } else { "\n" };

@@ -5,6 +5,7 @@
 //!
 //! - `overview`: a line for each exercise; `exercise`: all verdicts of one; `stage`: the stage at hand; `notes`.
 //! - `failure`: the one failure that is reported; `story`: its report, which ends with its `verdict`.
+//! - [`steps`]: the run of a failure, one step at a time.
 //! - `no_verdict`: code that was not judged; `undecided`: what that verdict means.
 //! - `next`: the next step; [`syllabus`]: the same for a learner who follows one.
 //! - [`guide`]: what to read before an exercise, and what is said after a chapter; [`ending`]: after the last one.
@@ -29,6 +30,7 @@ mod plan;
 pub(crate) mod question;
 mod size;
 mod stage;
+pub mod steps;
 mod story;
 pub mod syllabus;
 pub mod typeset;
@@ -42,6 +44,7 @@ pub use failure::{check_to_explain, story};
 pub use guide::milestone;
 pub use layout::note;
 pub(crate) use next::edit;
+pub(crate) use notes::of_a_pass as notes_of_a_pass;
 pub use overview::status;
 pub use page::{summary, summary_on_a_syllabus};
 pub use size::{MAX_STEPS, Measured};

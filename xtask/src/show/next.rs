@@ -2,8 +2,10 @@
 
 use report::{ExerciseResult, ExerciseStatus};
 
+use super::failure::check_to_explain;
 use super::guide::{self, Pointer};
 use super::plan::{Learner, Run, is_begun};
+use super::story::opens_in_debug;
 use super::{StageView, deep, ending, question, ungraded};
 use crate::Context;
 use crate::course::lookup::Pair;
@@ -203,20 +205,24 @@ pub(super) fn advice(
     if result.status == ExerciseStatus::NotStarted {
         return lesson_advice(context, chapter, exercise, view.map(|view| view.stage()), before, "");
     }
-    let next = format!("{}{}", edit(context, exercise, ""), guide::read_first(paint, before));
-    let hint = format!("{}   cargo xtask hint {}\n", paint.dim("hint:"), exercise.id);
+    let failure = check_to_explain(result);
+    let next = edit(context, exercise, "") + &guide::read_first(paint, before);
+    let debug =
+        failure.filter(|check| opens_in_debug(check)).map(|_| format!("cargo xtask debug {}, or ", exercise.id));
+    let help = format!("{}   {}cargo xtask hint {}\n", paint.dim("help:"), debug.unwrap_or_default(), exercise.id);
     match view {
-        Some(view) if view.is_task() => format!("{next}{}{}\n", lessons(context, &view), view.status()),
-        Some(view) => format!("{next}{}{hint}{}\n", lessons(context, &view), view.status()),
-        None => format!("{next}{} {}\n{hint}", paint.dim("lesson:"), guide::lesson(chapter, exercise, None)),
+        Some(view) if view.has_a_task() && failure.is_none() => {
+            format!("{next}{}{}\n", lesson(context, &view), view.status())
+        }
+        Some(view) => format!("{next}{}{help}{}\n", lesson(context, &view), view.status()),
+        None => format!("{next}{} {}\n{help}", paint.dim("lesson:"), guide::lesson(chapter, exercise, None)),
     }
 }
 
-/// The lesson of the stage at hand, and then that of an earlier stage whose promise is broken.
-pub(super) fn lessons(context: &Context, view: &StageView<'_>) -> String {
-    let command = |stage: Staged<'_>| format!("cargo xtask lesson {}", stage.target());
-    let earlier = view.earlier_stage().map(|stage| format!("        stage {}: {}\n", stage.number, command(stage)));
-    format!("{} {}\n{}", context.paint.dim("lesson:"), command(view.stage()), earlier.unwrap_or_default())
+/// The lesson of the stage at hand. Once that is under way, an earlier stage whose promise is broken takes its place.
+pub(super) fn lesson(context: &Context, view: &StageView<'_>) -> String {
+    let stage = if view.has_a_task() { view.stage() } else { view.earlier_stage().unwrap_or(view.stage()) };
+    format!("{} cargo xtask lesson {}\n", context.paint.dim("lesson:"), stage.target())
 }
 
 /// The line that says which file to edit. `part` says how much of the exercise is asked for.

@@ -24,3 +24,8 @@ pub(super) fn causes(paint: Paint, exercise: &ExerciseResult) -> String {
 pub(super) fn asides(paint: Paint, exercise: &ExerciseResult) -> String {
     exercise.notes.iter().filter(|it| is_aside(it)).map(|it| format!("\n{}", note(paint, &it.text))).collect()
 }
+
+/// All notes of a result without a failure.
+pub(crate) fn of_a_pass(paint: Paint, exercise: &ExerciseResult) -> String {
+    causes(paint, exercise) + &asides(paint, exercise)
+}

@@ -7,7 +7,7 @@ use super::failure::{check_to_explain, lesson_line};
 use super::layout::wrapped;
 use super::overview::{chapter_lines, exercise_lines};
 use super::plan::{Detail, Form, Learner, Overview, Plan, Run};
-use super::{MAX_LINES, Standing, next, syllabus};
+use super::{MAX_LINES, Standing, deep, next, syllabus};
 use crate::Context;
 use crate::course::route::Route;
 use crate::course::syllabus::Followed;
@@ -43,7 +43,8 @@ fn of_run(run: &Run<'_>) -> String {
             None => next::Outlook::of(run, learner, focus).text(context, learner),
         },
     };
-    let foot = next_step + &score(context, summary, run.learner.as_ref().map(|learner| &learner.now));
+    let depth = if run.request.deep { deep::extent(summary) } else { String::new() };
+    let foot = depth + &next_step + &score(context, summary, run.learner.as_ref().map(|learner| &learner.now));
     let Plan { overview, details } = run.plan(focus);
     let mut text = match overview {
         Overview::Exercises(results) => exercise_lines(context.paint, &results),
@@ -64,7 +65,7 @@ fn detail_text(context: &Context, detail: &Detail<'_>, room: usize) -> String {
     };
     match form {
         Form::Stage(view) if *names_its_lesson => {
-            format!("{}\n{}{}\n", view.body(room), next::lessons(context, view), view.status())
+            format!("{}\n{}{}\n", view.body(room), next::lesson(context, view), view.status())
         }
         Form::Stage(view) => view.body(room).to_string(),
         Form::StagesPassed { lists_stages } => stages_passed(context.paint, result, *lists_stages),

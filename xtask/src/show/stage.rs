@@ -1,4 +1,4 @@
-//! The stage at hand: its task if it has just opened, or else its failing checks and one story.
+//! The stage at hand: its failing checks and one story, and its task if it has just opened.
 
 use std::fmt::Write as _;
 
@@ -91,45 +91,52 @@ impl<'a> StageView<'a> {
         if self.result.status == ExerciseStatus::DoesNotCompile {
             return Body::from(causes(paint, self.result) + &self.compiler(compiler_lines));
         }
-        let head = self.checks(true) + &asides(paint, self.result) + "\n";
-        let Some(check) = self.failure() else {
-            let verdict = self.task() + &self.missing();
-            return Body { verdict, is_task: true, ..Body::from(head + &causes(paint, self.result)) };
+        let head = self.checks() + &asides(paint, self.result) + "\n";
+        let Some(story) = self.story() else {
+            let verdict = self.gains() + &self.task() + &self.missing();
+            return Body { verdict, ..Body::from(head + &causes(paint, self.result)) };
         };
-        let mut verdict = if self.is_new {
-            Verdict::of_task(paint, self.task(), check)
-        } else {
-            Verdict::of_failure(paint, Some(self.at_hand.exercise), check, Some(self.at_hand))
-        };
-        self.fallback()
-            .iter()
-            .map(String::as_str)
-            .chain(cause_notes(self.result))
-            .for_each(|it| verdict.add_note(paint, it));
-        let gains = if self.is_new { String::new() } else { self.gains(&self.gained) };
-        Story { context: self.context, id: &self.result.id, check, verdict, is_whole: false }
-            .body()
-            .below(&(gains + &head))
+        if !self.is_new {
+            return story.below(&(self.gains() + &head));
+        }
+        Body { verdict: format!("{}\n{}{}", story.verdict, self.gains(), self.task()), ..story.below(&head) }
     }
 
-    /// The [`body`](Self::body) for a screen that is read from its top. What has passed and the next task come first.
+    /// The [`body`](Self::body) for a screen that is read from its top. With a task, it begins with what has passed,
+    /// the verdict and the task.
     pub(crate) fn body_for_a_screen(&self, compiler_lines: usize) -> Body {
-        let body = self.body(compiler_lines);
-        if !body.is_task {
-            return body;
+        if !self.has_a_task() {
+            return self.body(compiler_lines);
         }
         let paint = self.context.paint;
-        let (notes, preview) = match self.failure() {
-            Some(check) => (String::new(), Story::of(self.context, &self.result.id, check, []).preview()),
-            None => (causes(paint, self.result), String::new()),
-        };
-        let text = format!("{}\n{notes}{}{}", body.verdict, self.checks(false), asides(paint, self.result));
-        Body { if_it_fits: preview, ..Body::from(text) }
+        let checks = self.checks() + &asides(paint, self.result);
+        let gains = self.gains();
+        let task = self.task();
+        Body::from(match self.story() {
+            Some(mut story) => {
+                let verdict = std::mem::take(&mut story.verdict);
+                format!(
+                    "{gains}Stage {} is open now, and does not pass yet:\n{verdict}\n{task}\n{checks}\n{story}",
+                    self.failing.number
+                )
+            }
+            None => format!("{gains}{task}{}\n{}{checks}", self.missing(), causes(paint, self.result)),
+        })
     }
 
-    /// Whether the body ends with a task, and not with a failure.
-    pub fn is_task(&self) -> bool {
+    /// Whether the task of the stage is shown: it has just opened, or no run has failed in it.
+    pub fn has_a_task(&self) -> bool {
         self.result.status != ExerciseStatus::DoesNotCompile && (self.is_new || self.failure().is_none())
+    }
+
+    fn story(&self) -> Option<Body> {
+        let paint = self.context.paint;
+        let check = self.failure()?;
+        let mut verdict = Verdict::of_failure(paint, Some(self.at_hand.exercise), check, Some(self.at_hand));
+        for note in self.fallback().iter().map(String::as_str).chain(cause_notes(self.result)) {
+            verdict.add_note(paint, note);
+        }
+        Some(Story { context: self.context, id: &self.result.id, check, verdict, is_whole: false }.body())
     }
 
     /// The stage that teaches the promise whose story is told, if that is an earlier one.
@@ -162,18 +169,18 @@ impl<'a> StageView<'a> {
         })
     }
 
-    /// How many checks of the failing stage don't hold, and a line for each of them. `has_story` says whether the story
-    /// of one is certain to follow.
-    fn checks(&self, has_story: bool) -> String {
+    /// How many checks of the failing stage don't hold, and a line for each of them.
+    fn checks(&self) -> String {
         let paint = self.context.paint;
+        let has_failed = self.failure().is_some();
         let number = self.failing.number;
         let all = self.failing.checks().count();
         let ran = || self.result.checks.iter().filter(|check| self.has(check));
         let holds = |name: &str| ran().any(|check| check.name == name && check.holds());
         let open = Vec::from_iter(self.failing.checks().filter(|check| !holds(&check.name)));
         let count = match (open.len(), all) {
-            (1, 1) if self.is_task() => format!("stage {number} has one check"),
-            (open, _) if self.is_task() => format!("stage {number} has {all} checks, with {open} to go"),
+            (1, 1) if !has_failed => format!("stage {number} has one check"),
+            (open, _) if !has_failed => format!("stage {number} has {all} checks, with {open} to go"),
             (_, 1) => format!("the check of stage {number} fails"),
             (2, 2) => format!("both checks of stage {number} fail"),
             (open, _) if open == all => format!("all {all} checks of stage {number} fail"),
@@ -182,18 +189,21 @@ impl<'a> StageView<'a> {
         };
         let mut out = format!("{} {count}\n", paint.strong(&format!("{}:", self.result.id)));
         for (name, title) in open.iter().map(|check| (&check.name, check.title())) {
-            let result = ran().find(|check| check.name == *name).filter(|_| !self.is_task());
+            let result = ran().find(|check| check.name == *name).filter(|_| has_failed);
             let mark = result.map_or_else(|| paint.dim("·"), |check| check_mark(paint, check));
-            let is_shown = has_story && open.len() > 1 && self.failure().is_some_and(|check| check.name == *name);
+            let is_shown = open.len() > 1 && self.failure().is_some_and(|check| check.name == *name);
             let line = title + if is_shown { " (shown below)" } else { "" };
             out += &labelled(paint, "    ", 0, &line).replacen("    ", &format!("  {mark} "), 1);
         }
-        out + &undecided::legend(paint, ran().filter(|_| !self.is_task()), self.failure())
+        out + &undecided::legend(paint, ran().filter(|_| has_failed), self.failure())
     }
 
     /// A line for these stages, which have passed, what the guide says about them, and an empty line; or else nothing.
-    fn gains(&self, stages: &[Staged<'_>]) -> String {
-        let said = match stages {
+    fn gains(&self) -> String {
+        let has_opened = |it: &Staged<'_>| self.is_new && it.number + 1 == self.failing.number;
+        let previous = Vec::from_iter(self.failing.exercise.staged().filter(has_opened));
+        let stages = if self.gained.is_empty() { &previous } else { &self.gained };
+        let said = match &stages[..] {
             [] => return String::new(),
             [one] => format!("✓ Stage {} passed: {}", one.number, one.stage.title),
             [first, second] => format!("✓ Stages {} and {} passed", first.number, second.number),
@@ -208,17 +218,15 @@ impl<'a> StageView<'a> {
         )
     }
 
-    /// What has passed, and what the failing stage asks.
+    /// What the failing stage asks.
     fn task(&self) -> String {
         let Context { root, course, paint } = self.context;
         let Staged { exercise, stage, number } = self.failing;
         let contract =
             course.exercise(&exercise.id).map(|(chapter, _)| Contract::read(root, &chapter.id, &exercise.id));
         let sentences = contract.as_ref().and_then(|contract| contract.sentences(self.failing));
-        let previous = Vec::from_iter(exercise.staged().filter(|it| self.is_new && it.number + 1 == number));
-        let gains = self.gains(if self.gained.is_empty() { &previous } else { &self.gained });
         let headline = paint.strong(&format!("→ Your task in stage {number}: {}", stage.title));
-        format!("{gains}{headline}\n{}", sentences.map_or_else(String::new, |sentences| prose(*paint, sentences)))
+        format!("{headline}\n{}", sentences.map_or_else(String::new, |sentences| prose(*paint, sentences)))
     }
 
     /// The `todo!()` that this stage has run into. Those of later stages may stay.

@@ -79,8 +79,6 @@ impl<'a> Story<'a> {
                 states: paint.text(states, "") + if events.is_empty() && states.is_empty() { "" } else { "\n" },
                 line_kinds: line_kinds.clone(),
                 verdict: self.verdict.text.clone() + &operations_below,
-                is_task: self.verdict.is_task,
-                if_it_fits: String::new(),
             }
         };
         let body =
@@ -91,26 +89,12 @@ impl<'a> Story<'a> {
         arranged(format!("{}\n{operations}", paint.dim("the clients' operations:")), String::new())
     }
 
-    /// Only the run, as the preview of a stage that has just opened; empty if there is no run to draw.
-    pub fn preview(mut self) -> String {
-        self.verdict.is_task = true;
-        let Some(example) = &self.check.counterexample else { return String::new() };
-        [self.given(example), self.diagram(example).map(|part| self.context.paint.text(&part, "")).concat()]
-            .iter()
-            .filter(|it| !it.is_empty())
-            .map(|it| format!("\n{it}"))
-            .collect()
-    }
-
     /// The lines that say what the diagram leaves out, those with the names of the lanes, and those below them.
     fn diagram(&self, example: &Counterexample) -> [Text; 3] {
         let sizes = || [&example.diagram].into_iter().chain(&example.screen.shorter_diagrams);
         // Each size has the rows that the text speaks of, so none is cut.
         let fitting = sizes().find(|it| self.is_whole || it.lines.len() <= DIAGRAM_LINES).or(sizes().last());
         let mut lines = fitting.filter(|it| !it.is_empty()).map_or_else(Vec::new, |it| it.lines.clone());
-        for span in lines.iter_mut().flatten().filter(|span| self.verdict.is_task && span.style == Style::Bad) {
-            span.style = Style::Fault;
-        }
         let has_names = |line: &Vec<Span>| line.iter().any(|span| span.style == Style::Strong);
         let mut names = lines.split_off(lines.iter().position(has_names).unwrap_or(0));
         let events = names.split_off(names.iter().take_while(|line| has_names(line)).count());
@@ -138,9 +122,6 @@ impl<'a> Story<'a> {
             _ => kinds(&example.schedule),
         };
         let mut out = String::new();
-        if self.verdict.is_task && !(example.schedule.is_empty() && example.diagram.is_empty()) {
-            let _ = writeln!(out, "{}", paint.dim("A preview of what your current code does in this stage:"));
-        }
         for (index, (entry, others)) in entries.into_iter().enumerate() {
             let entry = if others > 0 { format!("{entry}, and {others} more like it") } else { entry.to_owned() };
             let text = labelled(paint, if index == 0 { "given:  " } else { "        " }, 2, &entry);
@@ -168,28 +149,36 @@ impl<'a> Story<'a> {
         let paint = self.context.paint;
         let mut out = String::new();
         if let Some(token) = &self.check.replay {
-            // Laws about functions have no run to open.
-            let has_a_run =
-                self.check.page.is_some() && !example.diagram.is_empty() && playable::has_nodes(self.context, self.id);
-            if !self.verdict.is_task {
-                let offer = if target::allows_moves(token) { ", or steer its run" } else { ", or step through it" };
-                let line = format!(
-                    "How to read this report{}: cargo xtask lesson failures",
-                    if has_a_run { offer } else { "" }
-                );
-                let _ = writeln!(out, "{}", paint.dim(&line));
+            if self.is_whole {
+                let _ = writeln!(out, "{}", paint.dim(&self.how_to_read(token, example)));
             }
             let _ = writeln!(out, "{} cargo xtask replay {token}", paint.dim("replay:"));
         }
-        if let Some(page) = &self.check.page {
+        // The end of a check names `debug`, which opens that page with the learner's code in it.
+        if let Some(page) = &self.check.page
+            && (self.is_whole || !opens_in_debug(self.check))
+        {
             let _ = writeln!(out, "{}   {page}", paint.dim("page:"));
-            // A page elsewhere is not of the learner's own work.
-            if page.starts_with(crate::course::progress::FOLDER) && !self.verdict.is_task {
-                let _ = writeln!(out, "{}  cargo xtask debug {}", paint.dim("debug:"), self.id);
-            }
         }
         out
     }
+
+    fn how_to_read(&self, token: &str, example: &Counterexample) -> String {
+        // Laws about functions have no run to open.
+        let has_a_run =
+            self.check.page.is_some() && !example.diagram.is_empty() && playable::has_nodes(self.context, self.id);
+        let offer = match has_a_run {
+            true if target::allows_moves(token) => ", or steer its run",
+            true => ", or step through it",
+            false => "",
+        };
+        format!("How to read this report{offer}: cargo xtask lesson failures")
+    }
+}
+
+/// Whether `debug` with the id of its exercise opens a failure. A page elsewhere is not of the learner's own work.
+pub(super) fn opens_in_debug(check: &CheckResult) -> bool {
+    check.page.as_ref().is_some_and(|page| page.starts_with(crate::course::progress::FOLDER))
 }
 
 /// What each line of a trace is. An event begins with its time or its number, to the left of the first lane.

@@ -3,7 +3,6 @@
 use report::{ExerciseResult, Summary};
 
 use super::guide::{self, Pointer, milestone, paragraph};
-use super::notes::{asides, causes};
 use super::plan::{Learner, Run, is_begun};
 use super::{deep, ending, next, question, ungraded};
 use crate::Context;
@@ -94,20 +93,20 @@ pub fn in_watch(
     let pointer = if is_on_screen { Pointer::Key } else { Pointer::Command };
     let text = match route.next() {
         Some(Next { reason: Reason::Task(next), .. }) => format!(
-            "{}{}{} goes on to {}: {}{}\n",
+            "{}{}{}   {}: {}{}\n",
             early_end(context, followed, progress, |task| task.exercise.id == result.id),
             bridge(context, followed, &route, pointer),
-            paint.strong("n"),
+            paint.dim("next:"),
             next.week.label(),
             next.task.exercise.id,
             next.task.part(),
         ),
         Some(Next { exercise, .. }) => {
-            format!("{} goes on to {}, to check your edit\n", paint.strong("n"), exercise.id)
+            format!("{}   {}, to check your edit\n", paint.dim("next:"), exercise.id)
         }
         None => end(context, followed, &route),
     };
-    (status, format!("{}{text}{}", causes(paint, result), asides(paint, result)))
+    (status, text + &super::notes_of_a_pass(paint, result))
 }
 
 /// `The short way: step 2 of 6; 3 of 21 stages passed`.

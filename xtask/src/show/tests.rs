@@ -16,7 +16,7 @@ fn context() -> Context {
     Context { root, course, paint: Paint::plain() }
 }
 
-fn broken() -> ExerciseResult {
+pub(super) fn broken() -> ExerciseResult {
     let mut check = CheckResult::new("a_reply_comes", CheckStatus::Violated, "no reply came");
     check.replay = Some("flaky_rpc/a_reply_comes@1.0.all.00".to_owned());
     check.printed = "my own print".to_owned();
@@ -58,7 +58,6 @@ your code printed:
 How to read this report: cargo xtask lesson failures
 replay: cargo xtask replay flaky_rpc/a_reply_comes@1.0.all.00
 page:   .faultlines/stories/flaky_rpc/a_reply_comes.html
-debug:  cargo xtask debug flaky_rpc
 
 given:  the first request is lost
 
@@ -350,20 +349,20 @@ mod stages {
     }
 
     #[test]
-    fn a_stage_that_has_just_opened_is_a_task_with_a_preview() {
+    fn a_stage_that_has_just_opened_has_its_failure_and_then_its_task() {
         let parts = [
-            "first: stage 2 has 2 checks, with 1 to go\n  · It is retried\n",
-            "A preview of what your current code does",
-            "the end ◀\n\n✓ Stage 1 passed: Ask once\n\n→ Your task in stage 2: Ask again\n",
+            "first: 1 of 2 checks fails in stage 2\n  ✗ It is retried\n",
+            "replay: ",
+            "the end ◀\n\n✗ Failed check: It is retried\n  No reply came.\n",
+            "\n\n✓ Stage 1 passed: Ask once\n\n→ Your task in stage 2: Ask again\n",
             "Send it again, in each of 1,200 calls",
-            "  so far    no reply came\n  needed    a reply",
-            "lesson: cargo xtask lesson first/again\n",
+            "lesson: cargo xtask lesson first/again\nhelp:   ",
             "first, stage 2 of 3: Ask again (2 of 7 points)\n0 of 2 chapters passed\n",
         ];
         for earlier in [Progress::default(), stopped_at_the_second_stage(Progress::default())] {
             let text = printed("first", &["it_is_retried", "it_ends"], earlier, &[]);
             has_in_order(&text, &parts);
-            assert!(!text.contains("It ends") && !text.contains('✗') && !text.contains("hint:"), "{text}");
+            assert!(!text.contains("It ends"), "{text}");
         }
     }
 
@@ -379,15 +378,12 @@ mod stages {
             "the end ◀\n\n✗ Failed check: It is retried\n  No reply came.\n  promise   It is sent (stage 1)\n",
             "  note      line 3: a sleep\n",
             "next:   edit ",
-            "lesson: cargo xtask lesson first/again\n        stage 1: cargo xtask lesson first/once\nhint:   ",
+            "lesson: cargo xtask lesson first/once\nhelp:   cargo xtask debug first, or cargo xtask hint first\n",
             "first, stage 2 of 3: Ask again (5 of 7 points)\n0 of 2 chapters passed\n",
         ];
         has_in_order(&text, &parts);
-        assert_eq!(
-            ["@1.0.all.00", "first/again", "Send it again"].map(|it| text.matches(it).count()),
-            [1, 1, 0],
-            "{text}"
-        );
+        let pointers = text.lines().filter(|line| ["cargo xtask", ".rs", ".html"].iter().any(|it| line.contains(it)));
+        assert!(pointers.count() == 4 && !text.contains("Send it again"), "{text}");
     }
 
     #[test]
@@ -397,7 +393,7 @@ mod stages {
             "first: the check of stage 1 fails\n",
             "✗ Failed check from stage 1: It is sent\n",
             "Stage 1 passed when you reached stage 2",
-            "lesson: cargo xtask lesson first/again\n",
+            "lesson: cargo xtask lesson first/once\n",
             "first, stage 2 of 3: Ask again (",
         ];
         has_in_order(&text, &parts);

@@ -1,4 +1,4 @@
-//! The end of a failure report: which promise broke and how, or else the task of a stage that has just opened.
+//! The end of a failure report: which promise broke, and how.
 
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, UNDECIDED};
@@ -13,8 +13,6 @@ use crate::system::printed::without_ansi;
 #[derive(Clone, Debug)]
 pub(super) struct Verdict {
     pub text: String,
-    /// Whether it states a task, so that the run above it is only a preview.
-    pub is_task: bool,
     /// Whether it is about a panic, and has the source line already.
     pub is_panic: bool,
 }
@@ -53,7 +51,8 @@ impl Verdict {
         };
         let colour = if check.status == CheckStatus::Undecided { Paint::fault } else { Paint::bad };
         let headline = without_ansi(&labelled(paint, mark, 0, &headline));
-        let mut verdict = Verdict::under(headline.lines().map(|line| colour(paint, line) + "\n").collect(), check);
+        let text = headline.lines().map(|line| colour(paint, line) + "\n").collect();
+        let mut verdict = Verdict { text, is_panic: check.status == CheckStatus::Panicked };
         if verdict.is_panic {
             verdict.text += &source_line(paint, check);
             return verdict;
@@ -74,22 +73,6 @@ impl Verdict {
             verdict.add_note(paint, &format!("The cause may be in any stage up to stage {}.", stage.number));
         }
         verdict
-    }
-
-    /// The task of a stage. `opening` is its headline and what it asks, and `preview` the check that does not hold yet.
-    pub fn of_task(paint: Paint, opening: String, preview: &CheckResult) -> Self {
-        let mut verdict = Verdict { is_task: true, ..Verdict::under(opening + "\n", preview) };
-        verdict.add_row(paint, "so far", what_happened(preview));
-        if verdict.is_panic {
-            verdict.text += &source_line(paint, preview);
-        } else if let Some(example) = preview.counterexample.as_ref().filter(|example| !example.expected.is_empty()) {
-            verdict.add_row(paint, "needed", &example.expected);
-        }
-        verdict
-    }
-
-    fn under(headline: String, check: &CheckResult) -> Self {
-        Verdict { text: headline, is_task: false, is_panic: check.status == CheckStatus::Panicked }
     }
 
     /// Adds a fact that may explain the failure.

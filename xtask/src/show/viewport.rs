@@ -33,10 +33,6 @@ pub struct Body {
     pub(crate) line_kinds: Vec<LineKind>,
     /// The headline, and all that follows.
     pub verdict: String,
-    /// Whether the verdict is a task, which matters more than the trace above it.
-    pub is_task: bool,
-    /// Text at the very end, which a screen shows only if it then has room for the whole body.
-    pub if_it_fits: String,
 }
 
 /// What a line of a trace or of a state is.
@@ -74,7 +70,7 @@ impl From<String> for Body {
 
 impl fmt::Display for Body {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        [&self.above, &self.lane_names, &self.events, &self.states, &self.verdict, &self.if_it_fits]
+        [&self.above, &self.lane_names, &self.events, &self.states, &self.verdict]
             .iter()
             .try_for_each(|it| out.write_str(it))
     }
@@ -130,14 +126,9 @@ impl Viewport {
         let kind_of = |(index, line): (usize, &str)| {
             let kind =
                 body.line_kinds.get(index).copied().unwrap_or(LineKind { is_first: true, ..LineKind::default() });
-            let kind = if body.is_task { LineKind { is_first: kind.is_first, ..LineKind::default() } } else { kind };
             (0..rows_of(line, columns).len()).map(move |nth| LineKind { is_first: kind.is_first && nth == 0, ..kind })
         };
         let kinds = body.events.lines().chain(body.states.lines()).enumerate().flat_map(kind_of).collect();
-        let more = Vec::from_iter(body.if_it_fits.lines().flat_map(|line| rows_of(line, columns)));
-        if rows.len() + more.len() <= window {
-            rows.extend(more);
-        }
         let gap = Row { text: GAP.to_owned(), continues: false };
         Viewport { rows, window: window.max(2), lane_names, events, headline, kinds, gap }
     }
@@ -288,13 +279,6 @@ mod tests {
     }
 
     #[test]
-    fn a_preview_is_shown_whole_or_not_at_all() {
-        let body = Body { if_it_fits: "first\nlast\n".to_owned(), ..Body::from("passed\ntask\n".to_owned()) };
-        assert_eq!(opened(&body, 4), ("passed|task|first|last".to_owned(), 0));
-        assert_eq!(opened(&body, 3), ("passed|task".to_owned(), 0));
-    }
-
-    #[test]
     fn a_report_opens_at_its_end_on_a_whole_event_below_the_names_of_the_lanes() {
         let expected = "step n1 n2|8 event|goes on|9 event|goes on ◀|state||✗ headline|value";
         assert_eq!(
@@ -321,7 +305,6 @@ mod tests {
         );
         assert!(opened(&report(6, 9), 5).0.starts_with("✗ headline|value"));
         assert!(!Viewport::new(&report(6, 9), 80, 5).opens_on_the_failure());
-        assert!(opened(&Body { is_task: true, ..report(1, 9) }, 8).0.starts_with("✗ headline"));
     }
 
     #[test]

@@ -8,7 +8,7 @@
 
 use std::path::PathBuf;
 
-use report::{ExerciseStatus, Summary, Text};
+use report::{CheckResult, ExerciseStatus, Summary, Text};
 
 use crate::build::programs::Programs;
 use crate::course::progress::Progress;
@@ -22,6 +22,7 @@ use crate::{Context, Failure};
 pub(crate) mod blame;
 mod build;
 pub mod deep;
+mod first_look;
 mod found;
 mod in_a_class;
 mod jobs;
@@ -35,6 +36,7 @@ mod stop;
 pub mod ungraded;
 
 use deep::DeepCheck;
+use first_look::FirstLook;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};
 pub use request::{PIPE_COLUMNS, Request, drawing_width};
@@ -52,6 +54,7 @@ pub fn grade(context: &Context, request: &Request<'_>, meter: &Meter) -> Result<
 pub struct Work<'c> {
     request: &'c Request<'c>,
     chapters: Chapters<'c>,
+    first_look: Option<FirstLook>,
 }
 
 impl<'c> Work<'c> {
@@ -59,7 +62,13 @@ impl<'c> Work<'c> {
     pub fn read(context: &Context, request: &'c Request<'c>) -> Work<'c> {
         // A token is checked by the program that plays it.
         let skip_stubs = request.replay.is_none();
-        Work { request, chapters: read::read(context, request, skip_stubs) }
+        Work { request, chapters: read::read(context, request, skip_stubs), first_look: None }
+    }
+
+    /// Replays a failure of the one exercise as soon as that is compiled, and `tells` the result. It changes no verdict.
+    #[must_use]
+    pub fn replaying_first(self, failure: CheckResult, tells: impl FnOnce(CheckResult) + Send + 'static) -> Self {
+        Work { first_look: Some(FirstLook { failure, tells: Box::new(tells) }), ..self }
     }
 
     /// Compiles them, and runs their checks.
@@ -116,7 +125,7 @@ impl<'c> Work<'c> {
         meter: &Meter,
         earlier: Option<&Progress>,
     ) -> Result<Graded, Failure> {
-        let Work { request, mut chapters } = self;
+        let Work { request, mut chapters, first_look } = self;
         let programs = Programs::new(context);
         build::compile(context, request, &mut chapters, &programs, meter)?;
         in_a_class::refuse(context, request, &mut chapters);
@@ -124,7 +133,11 @@ impl<'c> Work<'c> {
         let entries: Vec<&Entry<'_>> = chapters.iter().flat_map(|(_, entries)| entries).collect();
         let due = entries.iter().filter(|_| request.uses_found_runs()).map(|entry| found::Due::read(context, entry));
         let due = Vec::from_iter(due);
-        let outcomes = run::run(context, request, &entries, meter)?;
+        let run = || run::run(context, request, &entries, meter);
+        let outcomes = match (first_look, &entries[..]) {
+            (Some(first_look), [only]) => first_look.before(context, request, only, run),
+            _ => run(),
+        }?;
         let mut summary = results::summary(context, &chapters, outcomes);
         stories::name_pages(context, &mut summary);
         let mut due = due.into_iter();

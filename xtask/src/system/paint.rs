@@ -18,8 +18,15 @@ pub fn is_dumb() -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Paint {
     colour: bool,
-    /// Whether standard output is a terminal, whose width the text should fit.
-    terminal: bool,
+    width: Width,
+}
+
+/// What the text should fit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Width {
+    Pipe,
+    Terminal,
+    Columns(usize),
 }
 
 impl Paint {
@@ -27,17 +34,27 @@ impl Paint {
     pub fn detect() -> Self {
         let is_forced = env::var_os("CLICOLOR_FORCE").is_some_and(|value| value != "0");
         let colour = colored::control::SHOULD_COLORIZE.should_colorize() && (is_forced || !is_dumb());
-        Paint { colour, terminal: io::stdout().is_terminal() }
+        Paint { colour, width: if io::stdout().is_terminal() { Width::Terminal } else { Width::Pipe } }
     }
 
     /// No colours and the layout of a pipe, whatever the terminal can do.
     pub fn plain() -> Self {
-        Paint { colour: false, terminal: false }
+        Paint { colour: false, width: Width::Pipe }
+    }
+
+    /// The same colours, for a part of a screen that has this many columns.
+    #[must_use]
+    pub fn within(self, columns: usize) -> Self {
+        Paint { width: Width::Columns(columns), ..self }
     }
 
     /// The width of the terminal at this moment; `None` for a pipe.
     pub fn columns(self) -> Option<usize> {
-        self.terminal.then(|| crate::system::wrap::terminal_columns(usize::MAX))
+        match self.width {
+            Width::Pipe => None,
+            Width::Terminal => Some(crate::system::wrap::terminal_columns(usize::MAX)),
+            Width::Columns(columns) => Some(columns),
+        }
     }
 
     /// Whether anything is coloured.

@@ -70,6 +70,23 @@ fn fill(words: &[&str], indent: &str, room: usize, out: &mut String) {
     }
 }
 
+/// A line without colours in at most `width` columns. It ends with `…` if it had more.
+pub fn cut(text: &str, width: usize) -> String {
+    if columns(text) <= width {
+        return text.to_owned();
+    }
+    let mut out = String::new();
+    for character in text.chars() {
+        out.push(character);
+        if columns(&out) + 1 > width {
+            out.pop();
+            break;
+        }
+    }
+    out.push('…');
+    out
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,6 +4,7 @@
 //! one of the things that `watch` has to live with. Only for a source that asks for it, cargo names a grading program.
 #![cfg(unix)]
 
+mod failures;
 mod found_runs;
 mod session;
 
@@ -51,6 +52,30 @@ fn keys_show_a_hint_the_list_and_the_next_exercise() {
     session.sees("The second");
 }
 
+#[test]
+fn an_exercise_is_chosen_from_the_list() {
+    let mut session = Session::start("choose");
+    session.sees("could not be run");
+    for (key, text) in [('l', "> first"), ('j', "> second"), ('j', "> second"), ('\r', "second: The second")] {
+        session.press(key);
+        session.sees(text);
+    }
+}
+
+#[test]
+fn a_pass_names_the_next_exercise_and_has_its_checks_one_key_away() {
+    let mut session = Session::of("calm", &["watch", "first", "--no-deep"], "// passes\n");
+    session.sees("first passes");
+    session.sees("details");
+    assert!(
+        session.drawn.contains("   second: The second") && !session.drawn.contains("It works"),
+        "{}",
+        session.drawn
+    );
+    session.press('\r');
+    session.sees("It works");
+}
+
 /// The small course, with two stages in its first exercise.
 fn course_with_stages() -> String {
     let stages = r#"checks = [{ name = "it_works", points = 3, stage = "a" }, { name = "it_lasts", points = 1, stage = "b" }]
@@ -65,10 +90,10 @@ fn after_a_stage_the_screen_begins_with_the_pass_and_the_next_task() {
     let course = course_with_stages();
     let files = [("course.toml", course.as_str()), ("docs/syllabuses/guide.toml", "after.'first/a' = 'Try it out.'")];
     let mut session = Session::with_files("stage", &["watch", "--no-deep"], "// passes half\n", &files);
-    session.sees("has one check");
+    session.sees("the check of stage 2 fails");
     let screen = &session.drawn[session.drawn.rfind("stage 2 of 2").unwrap()..];
     let places =
-        ["✓ Stage 1 passed", "Try it out.", "Your task in stage 2", "has one check"].map(|text| screen.find(text));
+        ["✓ Stage 1 passed", "Try it out.", "✗ Failed check", "Your task in stage 2"].map(|text| screen.find(text));
     assert!(places[0].is_some() && places.is_sorted(), "{screen}");
 }
 
@@ -186,7 +211,7 @@ fn the_last_exercise_of_a_syllabus_has_its_ending_although_an_earlier_one_was_le
     let mut session = Session::with_files("early-end", &["watch", "--no-deep"], "// passes\n", &files);
     session.sees("second passes.");
     session.sees("Run it.");
-    session.sees("goes on to step 1");
+    session.sees("   step 1: first");
 }
 
 #[test]
@@ -395,6 +420,6 @@ fn a_deep_check_pauses_while_another_command_compiles() {
 fn the_deep_check_can_be_switched_off() {
     let mut session = Session::of("no-deep", &["watch", "first", "--no-deep"], "// passes, with a rare bug\n");
     // Its progress would stand above this, from the first time that the pass is drawn.
-    session.sees("next exercise");
+    session.sees("   second: The second");
     assert!(!session.drawn.contains("Looking for"), "{}", session.drawn);
 }

@@ -28,21 +28,25 @@ echo '{"reason":"compiler-artifact","package_id":"p","target":{"name":"grade"},"
 "#;
 
 /// A grading program in which every usual check holds. What a deep check, the seed 7 and a found run do is in the
-/// source of `first`. It does not end with its standard input, so only a kill ends it.
+/// source of `first`. All but a replay wait while there is a file `hold`. It does not end with its standard input, so only a kill ends it.
 const GRADER: &str = r#"#!/bin/sh
 frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
 check=$4 status=holds
 frame "{\"started\":{\"exercise\":\"$2\",\"check\":\"$check\"}}"
 case "$* $(cat exercises/ch01-one/src/$2.rs)" in
     *killed*) kill -KILL $$ ;;
+    *--replay*wrong*) status=violated ;;
+    *--replay*) ;;
+    *wrong*) status=violated page=',"page":".faultlines/stories/first/it_works.html"' ;;
     *"first --check it_lasts"*half*) status=violated ;;
     *--deep*rare* | *"--seed 7"*rare* | *--found*rare*) status=violated ;;
     *--deep*endless*)
         echo $$ > deep-process
         for _ in $(seq 1200); do frame '{"progress":{"schedules":77,"situations":0}}'; sleep 0.05; done ;;
 esac
+case "$*" in *--replay*) ;; *) while [ -e hold ]; do sleep 0.05; done ;; esac
 told='"schedules":5,"millis":0,"message":"a write is lost","replay":"first/it_works@1.9"'
-frame "{\"finished\":{\"name\":\"$check\",\"status\":\"$status\",$told}}"
+frame "{\"finished\":{\"name\":\"$check\",\"status\":\"$status\",$told$page}}"
 frame '"done"'
 "#;
 

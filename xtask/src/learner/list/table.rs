@@ -126,6 +126,7 @@ mod tests {
     #[test]
     fn at_every_width_the_table_fits_and_words_and_points_stay_whole() {
         let rows = [Row {
+            exercise: None,
             id: "  consistent_hashing".to_owned(),
             title: "A ring".to_owned(),
             keeps_title: true,

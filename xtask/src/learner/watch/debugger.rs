@@ -1,54 +1,83 @@
-//! The key that runs `cargo xtask debug` on the failure that is shown.
+//! The failure that is shown, and the two keys that run `cargo xtask debug` on it: for its page, and for the code of its steps.
 
-use std::env;
 use std::process::{Command, Stdio};
 use std::thread::{self, JoinHandle};
+use std::{env, fs};
 
-use report::Summary;
 use report::terminal::sanitize;
+use report::{CheckResult, trail};
 
-use crate::show;
+use super::screen::Size;
+use crate::Context;
+use crate::show::steps::{Debugged, Stepper, code_columns};
 
 const PREPARING: &str = "Preparing the debugger. The first time, it has to be compiled.";
 
 /// The debugger of the last result.
 #[derive(Default)]
 pub struct Debugger {
-    token: Option<String>,
-    running: Option<JoinHandle<String>>,
-    /// What the screen says about it.
+    /// The token of the failure, and its page.
+    failure: Option<(String, String)>,
+    /// Its steps, once they have been opened.
+    stepper: Option<Stepper>,
+    code: Option<JoinHandle<Result<Debugged, String>>>,
+    page: Option<JoinHandle<String>>,
+    /// What the screen says about the page.
     line: String,
 }
 
 impl Debugger {
-    /// Takes note of a new result; `None` if the screen has none.
-    pub fn follow(&mut self, summary: Option<&Summary>) {
-        let mut exercises = summary.into_iter().flat_map(Summary::exercises);
-        let only = exercises.next().filter(|_| exercises.next().is_none());
-        let failure = only.and_then(show::check_to_explain).filter(|check| check.page.is_some());
-        self.token = failure.and_then(|check| check.replay.clone());
-        if self.running.is_none() {
-            self.line.clear();
-        }
+    /// Takes note of the failure of a new result, if it has one. A command that is still running ends by itself.
+    pub fn follow(&mut self, failure: Option<&CheckResult>) {
+        let failure = failure.and_then(|check| check.replay.clone().zip(check.page.clone()));
+        *self = Debugger { failure, ..Debugger::default() };
     }
 
     pub fn has_a_failure(&self) -> bool {
-        self.token.is_some()
+        self.failure.is_some()
     }
 
-    /// Starts the command, unless it is running or there is no failure.
-    pub fn start(&mut self) {
-        if let (Some(token), None) = (self.token.clone(), &self.running) {
+    /// Opens the page in a browser, unless that is under way or there is no failure.
+    pub fn open_page(&mut self) {
+        if let (Some((token, _)), None) = (self.failure.clone(), &self.page) {
             PREPARING.clone_into(&mut self.line);
-            self.running = Some(thread::spawn(move || run(&token)));
+            let opened = move || {
+                debug(&[&token], false).map_or_else(|why| why, |page| format!("page:   {}", sanitize(page.trim())))
+            };
+            self.page = Some(thread::spawn(opened));
         }
     }
 
-    /// Whether the command has just ended.
+    /// Reads the steps that the check has left beside the page, and asks the debugger for their code.
+    pub fn open_steps(&mut self, context: &Context) {
+        let (Some((token, page)), None) = (self.failure.clone(), &self.stepper) else { return };
+        let file = fs::read(context.root.join(page).with_extension(trail::ENDING));
+        // Without that file, the steps come with their code.
+        let recording = file.ok().and_then(|json| serde_json::from_slice(&json).ok());
+        self.stepper = Some(Stepper::new(recording.unwrap_or_default()));
+        let columns = code_columns(Size::of_the_terminal().columns).to_string();
+        let has_colours = context.paint.is_colour();
+        self.code = Some(thread::spawn(move || {
+            let json = debug(&[&token, "--steps-json", &columns], has_colours)?;
+            serde_json::from_str(&json).map_err(|error| format!("The debugger's answer can't be read: {error}."))
+        }));
+    }
+
+    pub fn stepper(&self) -> Option<&Stepper> {
+        self.stepper.as_ref()
+    }
+
+    pub fn stepper_mut(&mut self) -> Option<&mut Stepper> {
+        self.stepper.as_mut()
+    }
+
+    /// Whether a command has just ended.
     pub fn poll(&mut self) -> bool {
-        let Some(ended) = self.running.take_if(|thread| thread.is_finished()) else { return false };
-        self.line = ended.join().unwrap_or_default();
-        true
+        if let Some((code, stepper)) = ended(&mut self.code).zip(self.stepper.as_mut()) {
+            stepper.add_code(code);
+            return true;
+        }
+        ended(&mut self.page).map(|line| self.line = line).is_some()
     }
 
     pub fn line(&self) -> &str {
@@ -56,14 +85,17 @@ impl Debugger {
     }
 }
 
-/// Returns the path of the page, or else what has gone wrong.
-fn run(token: &str) -> String {
-    let output =
-        env::current_exe().and_then(|it| Command::new(it).args(["debug", token]).stdin(Stdio::null()).output());
-    let words = match output {
-        Ok(output) if output.status.success() => format!("debug:  {}", String::from_utf8_lossy(&output.stdout).trim()),
-        Ok(_) => "The debugger has stopped. Run `cargo xtask debug` to see why.".to_owned(),
-        Err(error) => format!("The debugger can't be started: {error}."),
-    };
-    sanitize(&words)
+fn ended<T>(thread: &mut Option<JoinHandle<T>>) -> Option<T> {
+    thread.take_if(|thread| thread.is_finished())?.join().ok()
+}
+
+/// What `debug` prints with these arguments, or else what has gone wrong.
+fn debug(args: &[&str], has_colours: bool) -> Result<String, String> {
+    let colours = ("CLICOLOR_FORCE", if has_colours { "1" } else { "0" });
+    let run = |program| Command::new(program).arg("debug").args(args).envs([colours]).stdin(Stdio::null()).output();
+    match env::current_exe().and_then(run) {
+        Ok(output) if output.status.success() => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
+        Ok(_) => Err("The debugger has stopped. Run `cargo xtask debug` to see why.".to_owned()),
+        Err(error) => Err(format!("The debugger can't be started: {error}.")),
+    }
 }

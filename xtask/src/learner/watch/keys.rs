@@ -1,21 +1,24 @@
 //! The keys at the bottom of the screen.
 
-use super::Watch;
 use super::model::View;
+use super::{Watch, steps};
 use crate::show::guide::LESSON_KEY;
 
 impl Watch<'_> {
     /// The keys that mean something in the view, each with its meaning. A narrow terminal leaves out those before `q`.
-    pub(super) fn keys(&self, has_text_below: bool) -> Vec<(char, &'static str)> {
-        let next = self.model.has_next().then_some(('n', "next"));
+    pub(super) fn keys(&self, has_text_below: bool) -> Vec<(&'static str, &'static str)> {
+        let next = self.model.has_next().then_some(("n", "next"));
         let lesson = Some((LESSON_KEY, "lesson"));
-        let hint = Some(('h', "hint"));
-        let debug = self.debugger.has_a_failure().then_some(('d', "debug"));
-        let always = [('c', "check"), ('l', "list"), ('a', "run all"), ('r', "reset")].map(Some);
+        let hint = Some(("h", "hint"));
+        let open = self.model.behind().map(|view| ("enter", if view == View::Steps { "steps" } else { "details" }));
+        let debug = (self.model.behind() == Some(View::Steps) && steps::has_a_browser()).then_some(("d", "browser"));
+        let list = Some(("l", "list"));
+        let rare = [("c", "check"), ("a", "run all"), ("r", "reset")].map(Some);
         let keys = match self.model.view() {
-            View::Question => return vec![('y', "yes, put the stub back"), ('n', "no")],
-            View::List => vec![next, Some(('a', "run all"))],
-            View::Solution | View::Answer(_) => vec![next],
+            View::Question => return vec![("y", "yes, put the stub back"), ("n", "no")],
+            View::List => vec![Some(("↑↓", "select")), Some(("enter", "go there")), next, Some(("a", "run all"))],
+            View::Steps => self.debugger.stepper().into_iter().flat_map(steps::keys).map(Some).chain([debug]).collect(),
+            View::Solution | View::Answer(_) | View::Details => vec![next],
             View::FinePrint => vec![lesson],
             View::Lesson(page) => {
                 let turn = match (has_text_below, self.reader.has_page_after(page)) {
@@ -23,14 +26,18 @@ impl Watch<'_> {
                     (false, true) => Some((LESSON_KEY, "next page")),
                     (false, false) => None,
                 };
-                let fine_print = (!self.pair().1.stages.is_empty()).then_some(('f', "fine print and types"));
+                let fine_print = (!self.pair().1.stages.is_empty()).then_some(("f", "fine print and types"));
                 vec![turn, fine_print]
             }
-            _ if !self.model.passes() => [&[next, lesson, hint, debug][..], &always].concat(),
-            _ if self.has_solutions => [&[next, Some(('s', "solution")), lesson][..], &always, &[hint]].concat(),
-            _ => [&[next, lesson][..], &always].concat(),
+            _ if !self.model.passes() => [&[open, lesson, hint, debug, next, list][..], &rare].concat(),
+            _ => {
+                let solution = self.has_solutions.then_some(("s", "solution"));
+                // The end of a chapter says what that key shows.
+                let lesson = if self.ends_a_chapter() { None } else { lesson };
+                [&[next, open, solution, lesson, list][..], &rare].concat()
+            }
         };
         let leave = if matches!(self.model.view(), View::Result | View::Hint) { "quit" } else { "back to the check" };
-        keys.into_iter().flatten().chain([('q', leave)]).collect()
+        keys.into_iter().flatten().chain([("q", leave)]).collect()
     }
 }

@@ -3,132 +3,12 @@
 //! Keys, saves and finished runs come in any order and at any moment, which is where such a command goes wrong. So the
 //! decisions are one function from an event to actions, and the tests feed it the orders that are hard to type.
 
+mod terms;
+
+pub use terms::{Action, Event, Key, Scope, Scroll, View};
+
 /// How long after the last sign of a save a run begins, in milliseconds. Editors write a file in several steps.
 pub const DEBOUNCE_MS: u64 = 20;
-
-/// What happened.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Event {
-    /// A key was pressed.
-    Key(Key),
-    /// Files of the exercises at these indices changed.
-    Saved(Vec<usize>),
-    /// Time passed.
-    Tick,
-    /// The terminal was resized.
-    Resized,
-    /// The run ended: every exercise that was graded, and whether it passes. None if there is no result.
-    Finished(Option<Vec<(String, bool)>>),
-}
-
-/// A key with a meaning.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Key {
-    /// The next exercise.
-    Next,
-    /// Check the current exercise again.
-    Check,
-    /// One more hint.
-    Hint,
-    /// Open the failure in the debugger.
-    Debug,
-    /// The next screen of what there is to read, and after the last one the result.
-    Lesson,
-    /// Show or hide the fine print.
-    FinePrint,
-    /// Show or hide the list.
-    List,
-    /// A run of the whole course.
-    All,
-    /// Restore the stub, after a question.
-    Reset,
-    /// Yes to that question.
-    Yes,
-    /// The choice with this index, in the question that ends an exercise.
-    Choice(usize),
-    /// The solution, where the exercise passes.
-    Solution,
-    /// Leave. As in a pager, it only closes a page that is open, and in a question it means no.
-    Quit,
-    /// Up or down through a long page.
-    Scroll(Scroll),
-    /// Ctrl-C: leave, whatever is on the screen.
-    Interrupt,
-    /// Any other key.
-    Other,
-}
-
-/// How to move through a page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Scroll {
-    /// One line up.
-    Up,
-    /// One line down.
-    Down,
-    /// A screen up.
-    PageUp,
-    /// A screen down.
-    PageDown,
-}
-
-/// What to grade.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Scope {
-    /// The current exercise.
-    One,
-    /// The course.
-    All,
-}
-
-/// What to do in response to an event, in this order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
-    /// Start a run.
-    Start(Scope),
-    /// Cancel the current run; its end will still be reported.
-    Cancel,
-    /// Keep the result of the run that ended and show it.
-    Accept,
-    /// Keep the result of the run that ended, and say with the next one that its exercise passes.
-    Pass,
-    /// Switch to another exercise.
-    Follow,
-    /// Take the next hint.
-    Hint,
-    /// Start the debugger, if the result has a failure.
-    Debug,
-    /// Begin at the top of what the view shows, after a page to read has come or gone.
-    Turn,
-    /// Put the stub back.
-    Reset,
-    /// Move through the page.
-    Scroll(Scroll),
-    /// Draw the screen.
-    Draw,
-    /// Leave.
-    Quit,
-}
-
-/// What the screen shows below its head.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum View {
-    /// The last result.
-    Result,
-    /// The last result and a hint.
-    Hint,
-    /// The page with this index, of those that there are to read.
-    Lesson(usize),
-    /// The fine print of the exercise.
-    FinePrint,
-    /// All exercises.
-    List,
-    /// The reference beside the learner's.
-    Solution,
-    /// Why the choice with this index is right or wrong.
-    Answer(usize),
-    /// The question whether to really restore the stub.
-    Question,
-}
 
 #[derive(Clone, Copy, Debug)]
 struct Run {
@@ -153,6 +33,8 @@ pub struct Model {
     choices: usize,
     /// Whether the text on the screen goes on below it.
     has_text_below: bool,
+    /// What [`Key::Open`] shows of the last result.
+    behind: Option<View>,
     current: usize,
     view: View,
     run: Option<Run>,
@@ -184,6 +66,7 @@ impl Model {
             pages: 1,
             choices: 0,
             has_text_below: false,
+            behind: None,
             current,
             view,
             run,
@@ -227,6 +110,16 @@ impl Model {
         self.has_text_below = has_text_below;
     }
 
+    /// Says what lies behind the last result.
+    pub fn offer_behind(&mut self, view: Option<View>) {
+        self.behind = view;
+    }
+
+    /// What [`Key::Open`] shows of the result that is on the screen.
+    pub fn behind(&self) -> Option<View> {
+        if self.running().is_none() { self.behind } else { None }
+    }
+
     /// Whether there is a next exercise. At the end of a syllabus there is none.
     pub fn has_next(&self) -> bool {
         self.way.as_ref().is_none_or(|way| !way.is_empty())
@@ -264,7 +157,7 @@ impl Model {
     /// Says that the current exercise does not pass after all, and closes what only a pass opens.
     pub fn refute(&mut self) {
         self.exercises[self.current].1 = false;
-        if matches!(self.view, View::Solution | View::Answer(_)) {
+        if matches!(self.view, View::Solution | View::Answer(_) | View::Details) {
             self.view = View::Result;
         }
     }
@@ -322,10 +215,19 @@ impl Model {
             self.view = View::Result;
             return if key == Key::Yes { vec![Action::Reset, Action::Draw] } else { vec![Action::Draw] };
         }
+        if let (View::Steps, Some(wanted)) = (self.view, key.among_steps()) {
+            return vec![Action::Step(wanted), Action::Draw];
+        }
         match key {
+            Key::Open => match (self.view, self.behind()) {
+                (View::List, _) => vec![Action::Choose],
+                (View::Steps | View::Details, _) => self.turn_to(View::Result),
+                (View::Result | View::Hint, Some(behind)) => self.turn_to(behind),
+                _ => Vec::new(),
+            },
             Key::Next if self.has_next() => {
                 self.opening = false;
-                self.go_on()
+                self.go_to(self.next_index())
             }
             Key::Debug => vec![Action::Debug, Action::Draw],
             Key::Hint => {
@@ -341,7 +243,7 @@ impl Model {
                 _ => View::Lesson(0),
             }),
             Key::FinePrint => self.turn_to(if self.view == View::FinePrint { View::Result } else { View::FinePrint }),
-            Key::List => self.toggle(View::List),
+            Key::List => self.turn_to(if self.view == View::List { View::Result } else { View::List }),
             Key::Solution if self.passes() => self.toggle(View::Solution),
             Key::Choice(index) if self.passes() && index < self.choices => self.turn_to(View::Answer(index)),
             Key::Reset => self.toggle(View::Question),
@@ -353,7 +255,9 @@ impl Model {
             Key::Quit if !matches!(self.view, View::Result | View::Hint) => self.turn_to(View::Result),
             Key::Quit => vec![Action::Quit],
             Key::Scroll(scroll) => vec![Action::Scroll(scroll), Action::Draw],
-            Key::Next | Key::Yes | Key::Solution | Key::Choice(_) | Key::Interrupt | Key::Other => Vec::new(),
+            Key::Next | Key::Sender | Key::Yes | Key::Solution | Key::Choice(_) | Key::Interrupt | Key::Other => {
+                Vec::new()
+            }
         }
     }
 
@@ -367,15 +271,30 @@ impl Model {
         vec![Action::Draw]
     }
 
-    /// Goes to the next exercise that does not pass, or to the next one if all others do.
-    fn go_on(&mut self) -> Vec<Action> {
+    /// The exercise that [`Key::Next`] leads to.
+    pub fn next_exercise(&self) -> &str {
+        &self.exercises[self.next_index()].0
+    }
+
+    /// The next exercise that does not pass, or the next one if all others do.
+    fn next_index(&self) -> usize {
         let total = self.exercises.len();
         let later = |step: usize| (self.current + step) % total;
         let open = (1..total)
             .map(later)
             .filter(|index| !self.exercises[*index].1)
             .min_by_key(|index| self.optional.contains(index));
-        self.current = self.next_on_the_way().or(self.detour).or(open).unwrap_or_else(|| later(1));
+        self.next_on_the_way().or(self.detour).or(open).unwrap_or_else(|| later(1))
+    }
+
+    /// Goes to an exercise that the learner has chosen.
+    pub fn choose(&mut self, id: &str) -> Vec<Action> {
+        self.opening = false;
+        self.go_to(self.exercises.iter().position(|(known, _)| known == id).unwrap_or(self.current))
+    }
+
+    fn go_to(&mut self, index: usize) -> Vec<Action> {
+        self.current = index;
         self.view = View::Result;
         // A save of the exercise that is left behind starts nothing here.
         self.due_ms = None;
@@ -418,7 +337,7 @@ impl Model {
         }
         let all_pass = self.exercises.iter().all(|(_, passes)| *passes);
         if self.opening && self.passes() && !all_pass && self.has_next() {
-            return [vec![Action::Pass], self.go_on()].concat();
+            return [vec![Action::Pass], self.go_to(self.next_index())].concat();
         }
         self.opening = false;
         vec![Action::Accept, Action::Draw]

@@ -5,6 +5,7 @@ use super::{Shown, Watch};
 use crate::course::syllabus::Reading;
 use crate::course::{Staged, chapter_page};
 use crate::learner::lesson;
+use crate::learner::list::Menu;
 use crate::show::guide;
 use crate::show::typeset::stages::FINE_PRINT;
 
@@ -60,11 +61,22 @@ impl Watch<'_> {
     pub(super) fn turn(&mut self) {
         self.scroll = None;
         self.reader.laid_out = None;
-        if self.model.view() == View::Lesson(0) {
-            self.reader.pages = self.pages();
-            self.reader.unread.clear();
-            self.model.offer_pages(self.reader.pages.len());
+        match self.model.view() {
+            View::Lesson(0) => {
+                self.reader.pages = self.pages();
+                self.reader.unread.clear();
+                self.model.offer_pages(self.reader.pages.len());
+            }
+            View::Steps => self.debugger.open_steps(&self.context),
+            View::List => {
+                self.menu = Menu::new(&self.context, self.followed.as_ref(), &self.progress, self.model.exercise())
+            }
+            _ => {}
         }
+    }
+
+    pub(super) fn ends_a_chapter(&self) -> bool {
+        guide::completes_chapter(self.guide(), self.pair(), &self.route())
     }
 
     /// After a chapter, its practice and its text. Otherwise what comes first, the lesson of the stage at hand, and that of
@@ -73,8 +85,9 @@ impl Watch<'_> {
         let root = &self.context.root;
         let (chapter, exercise) = self.pair();
         let route = self.route();
-        let ends_chapter = guide::completes_chapter(self.guide(), (chapter, exercise), &route);
-        if let Some(text) = chapter_page::text(root, chapter).filter(|_| ends_chapter) {
+        if self.ends_a_chapter()
+            && let Some(text) = chapter_page::text(root, chapter)
+        {
             return chapter_page::practice(root, chapter).into_iter().chain([text]).collect();
         }
         let before = if self.reader.unread.is_empty() { self.before() } else { self.reader.unread.clone() };

@@ -1,6 +1,6 @@
 //! The result of a run, as `watch` shows it.
 
-use report::{ExerciseResult, ExerciseStatus, Summary};
+use report::{ExerciseStatus, Summary};
 
 use super::model::Scope;
 use super::{Watch, request};
@@ -25,6 +25,8 @@ pub struct Shown {
     pub next: String,
     /// The lesson of an earlier stage, if the story is about a promise of that one.
     pub earlier_lesson: Option<String>,
+    /// The checks and the costs of a pass, which are one key away.
+    pub details: String,
 }
 
 impl Shown {
@@ -41,14 +43,16 @@ impl Watch<'_> {
                 return Shown::new(paint.fault("The check has no verdict."), notice + no_verdict::PROGRESS_IS_KEPT);
             }
             let ungraded = show::ungraded::text(paint, &standing.ungraded);
+            let checks = show::at_a_glance(&self.context, only);
             if let Some(followed) = self.followed.as_ref().filter(|followed| followed.completes_a_task(only)) {
                 let (status, body) = show::syllabus::in_watch(&self.context, followed, &standing.now, only);
-                return Shown::new(format!("{status} {}", paint.dim(&format!("({took})"))), ungraded + &body);
+                let status = format!("{status} {}", paint.dim(&format!("({took})")));
+                return Shown { details: checks.below(&ungraded).to_string(), ..Shown::new(status, body) };
             }
             let edit = show::edit(&self.context, self.pair().1, "");
             if let Some(view) = StageView::of(&self.context, only, Some(standing)) {
                 let lesson =
-                    view.is_task().then(|| format!("{} {}\n", paint.dim("lesson:"), guide::press(&self.context)));
+                    view.has_a_task().then(|| format!("{} {}\n", paint.dim("lesson:"), guide::press(&self.context)));
                 return Shown {
                     title: Some(view.title()),
                     points: format!("{} {}", view.points(), paint.dim(&format!("({took})"))),
@@ -56,12 +60,18 @@ impl Watch<'_> {
                     body: view.body_for_a_screen(COMPILER_LINES),
                     next: lesson.unwrap_or_default() + &edit,
                     earlier_lesson: view.earlier_stage().map(Staged::target),
+                    details: String::new(),
                 };
             }
-            let next = if only.status == ExerciseStatus::Passed { String::new() } else { edit };
-            return Shown {
-                next,
-                ..Shown::new(show::status(paint, self.pair().1, only, took), self.body(only).below(&ungraded))
+            let status = show::status(paint, self.pair().1, only, took);
+            return match only.status {
+                ExerciseStatus::Passed => Shown {
+                    next: self.next_exercise(),
+                    details: checks.below(&ungraded).to_string(),
+                    ..Shown::new(status, self.achieved(self.pair(), Pointer::Key) + &show::notes_of_a_pass(paint, only))
+                },
+                ExerciseStatus::NotStarted => Shown { next: edit, ..Shown::new(status, checks.below(&self.welcome())) },
+                _ => Shown { next: edit, ..Shown::new(status, checks.below(&ungraded)) },
             };
         }
         let request = request(&self.context, &[]).expect("no target is wrong when there is none");
@@ -76,21 +86,20 @@ impl Watch<'_> {
         Shown::new(status, Body { verdict: last.to_owned(), ..Body::from(format!("{above}\n")) })
     }
 
-    fn body(&self, result: &ExerciseResult) -> Body {
-        let paint = self.context.paint;
-        let details = show::at_a_glance(&self.context, result);
-        match result.status {
-            ExerciseStatus::Passed => {
-                let solution = format!("   {} the reference solution beside yours", paint.strong("s"));
-                let solution = if self.has_solutions { solution.as_str() } else { "" };
-                let achieved = self.achieved(self.pair(), Pointer::Key);
-                details.below(&format!("{achieved}{} next exercise{solution}\n\n", paint.strong("n")))
+    fn welcome(&self) -> String {
+        let press = guide::press(&self.context);
+        format!(
+            "Open the file named below in your editor; every save is checked here.\nTo read its lesson, {press}.\n\n"
+        )
+    }
+
+    /// The line that names the exercise after this one, if there is one.
+    fn next_exercise(&self) -> String {
+        match self.context.course.exercise(self.model.next_exercise()) {
+            Some((_, next)) if self.model.has_next() => {
+                format!("{}   {}: {}\n", self.context.paint.dim("next:"), next.id, next.title)
             }
-            ExerciseStatus::NotStarted => details.below(&format!(
-                "Open the file named below in your editor; every save is checked here.\nTo read its lesson, {}.\n\n",
-                guide::press(&self.context)
-            )),
-            _ => details,
+            _ => String::new(),
         }
     }
 

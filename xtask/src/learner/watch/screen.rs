@@ -8,7 +8,7 @@ use crate::show::Body;
 use crate::show::viewport::{Viewport, Visible};
 use crate::system::fold;
 use crate::system::printed::without_ansi;
-use crate::system::wrap::columns;
+use crate::system::wrap::{self, columns, cut};
 
 /// What is on the page.
 #[derive(Debug)]
@@ -26,7 +26,7 @@ pub struct Screen<'s> {
     /// The lines that say what to do next. They are always in view.
     pub next: &'s str,
     /// The keys that mean something now.
-    pub keys: &'s [(char, &'s str)],
+    pub keys: &'s [(&'s str, &'s str)],
 }
 
 /// The size of a terminal, in characters.
@@ -36,6 +36,14 @@ pub struct Size {
     pub columns: usize,
     /// The height.
     pub rows: usize,
+}
+
+impl Size {
+    /// That of the terminal at this moment, or the least that can be drawn on.
+    pub fn of_the_terminal() -> Self {
+        let (columns, rows) = wrap::terminal_size();
+        Size { columns: usize::from(columns.max(10)), rows: usize::from(rows.max(5)) }
+    }
 }
 
 /// A drawn page.
@@ -52,7 +60,7 @@ pub struct Page {
 }
 
 /// The rows of the title, the rule and the keys.
-const FRAME_ROWS: usize = 3;
+pub(super) const FRAME_ROWS: usize = 3;
 
 /// The body keeps this many rows, even if the status or the next step lose some for it.
 const MIN_WINDOW: usize = 2;
@@ -111,6 +119,7 @@ impl Screen<'_> {
     fn rule(&self, paint: Paint, above: usize, width: usize) -> String {
         let left = if above > 0 { format!("── ↑ {} (arrow keys) ", more(above)) } else { String::new() };
         match width.checked_sub(columns(&left) + 1 + columns(self.bar)) {
+            _ if self.bar.is_empty() => paint.dim(&"─".repeat(width)),
             Some(gap) => format!("{} {}", paint.dim(&(left + &"─".repeat(gap))), self.bar),
             None if above > 0 => paint.dim(&cut(&left, width)),
             None => cut(self.bar, width),
@@ -120,36 +129,22 @@ impl Screen<'_> {
     /// As many keys as there is room for. The last one, which quits, is always among them.
     fn foot(&self, paint: Paint, width: usize) -> String {
         let mut keys = self.keys.to_vec();
-        let needed = |keys: &[(char, &str)], gap: usize| {
-            keys.iter().map(|(_, meaning)| 2 + columns(meaning) + gap).sum::<usize>().saturating_sub(gap)
+        let needed = |keys: &[(&str, &str)], gap: usize| {
+            keys.iter()
+                .map(|(key, meaning)| columns(key) + 1 + columns(meaning) + gap)
+                .sum::<usize>()
+                .saturating_sub(gap)
         };
         while keys.len() > 1 && needed(&keys, 2) > width {
             keys.remove(keys.len() - 2);
         }
-        let shown =
-            keys.iter().map(|(key, meaning)| format!("{} {}", paint.strong(&key.to_string()), paint.dim(meaning)));
+        let shown = keys.iter().map(|(key, meaning)| format!("{} {}", paint.strong(key), paint.dim(meaning)));
         shown.collect::<Vec<_>>().join(if needed(&keys, 3) <= width { "   " } else { "  " })
     }
 }
 
 fn more(rows: usize) -> String {
     format!("{rows} more {}", if rows == 1 { "line" } else { "lines" })
-}
-
-fn cut(text: &str, width: usize) -> String {
-    if columns(text) <= width {
-        return text.to_owned();
-    }
-    let mut out = String::new();
-    for character in text.chars() {
-        out.push(character);
-        if columns(&out) + 1 > width {
-            out.pop();
-            break;
-        }
-    }
-    out.push('…');
-    out
 }
 
 #[cfg(test)]
@@ -166,7 +161,7 @@ mod tests {
             status: "",
             body,
             next: "next:   edit a.rs\n",
-            keys: &[('n', "next"), ('q', "quit")],
+            keys: &[("n", "next"), ("q", "quit")],
         }
     }
 

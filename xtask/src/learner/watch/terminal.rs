@@ -13,6 +13,7 @@ use crossterm::terminal::{Clear, ClearType, disable_raw_mode, enable_raw_mode};
 use crossterm::{cursor, queue};
 
 use super::model::{Event, Key, Scroll};
+use crate::Failure;
 use crate::show::guide::LESSON_KEY;
 
 static IS_RAW: AtomicBool = AtomicBool::new(false);
@@ -54,7 +55,11 @@ impl RawMode {
     /// # Errors
     ///
     /// When the terminal is gone.
-    pub fn show(&self, page: &str, columns: usize) -> io::Result<()> {
+    pub fn show(&self, page: &str, columns: usize) -> Result<(), Failure> {
+        Self::write(page, columns).map_err(|error| Failure::new(format!("The terminal can't be written: {error}.")))
+    }
+
+    fn write(page: &str, columns: usize) -> io::Result<()> {
         let page = crate::system::invocation::as_typed(page);
         let mut out = stdout().lock();
         queue!(out, cursor::MoveTo(0, 0))?;
@@ -109,27 +114,31 @@ fn meaning(code: KeyCode, modifiers: KeyModifiers) -> Key {
         return if matches!(code, KeyCode::Char('c' | 'd')) { Key::Interrupt } else { Key::Other };
     }
     match code {
-        KeyCode::Char(letter) => match letter.to_ascii_lowercase() {
-            'n' => Key::Next,
-            'c' => Key::Check,
-            'd' => Key::Debug,
-            'h' => Key::Hint,
+        KeyCode::Char(digit @ '1'..='9') => Key::Choice(digit as usize - '1' as usize),
+        KeyCode::Char(letter) => match letter.to_ascii_lowercase().to_string().as_str() {
+            "n" => Key::Next,
+            "c" => Key::Check,
+            "d" => Key::Debug,
+            "h" => Key::Hint,
             LESSON_KEY => Key::Lesson,
-            'f' => Key::FinePrint,
-            'l' => Key::List,
-            'a' => Key::All,
-            'r' => Key::Reset,
-            's' => Key::Solution,
-            'y' => Key::Yes,
-            'q' => Key::Quit,
-            digit @ '1'..='9' => Key::Choice(digit as usize - '1' as usize),
-            'j' => Key::Scroll(Scroll::Down),
-            'k' => Key::Scroll(Scroll::Up),
-            ' ' => Key::Scroll(Scroll::PageDown),
+            "f" => Key::FinePrint,
+            "l" => Key::List,
+            "a" => Key::All,
+            "m" => Key::Sender,
+            "r" => Key::Reset,
+            "s" => Key::Solution,
+            "y" => Key::Yes,
+            "q" => Key::Quit,
+            "j" => Key::Scroll(Scroll::Down),
+            "k" => Key::Scroll(Scroll::Up),
+            " " => Key::Scroll(Scroll::PageDown),
             _ => Key::Other,
         },
-        KeyCode::Down => Key::Scroll(Scroll::Down),
-        KeyCode::Up => Key::Scroll(Scroll::Up),
+        KeyCode::Enter => Key::Open,
+        KeyCode::Home => Key::Scroll(Scroll::Top),
+        KeyCode::End => Key::Scroll(Scroll::End),
+        KeyCode::Down | KeyCode::Right => Key::Scroll(Scroll::Down),
+        KeyCode::Up | KeyCode::Left => Key::Scroll(Scroll::Up),
         KeyCode::PageDown => Key::Scroll(Scroll::PageDown),
         KeyCode::PageUp => Key::Scroll(Scroll::PageUp),
         _ => Key::Other,
@@ -158,6 +167,6 @@ mod tests {
     fn ctrl_c_is_not_the_letter_c() {
         assert_eq!(meaning(KeyCode::Char('c'), KeyModifiers::CONTROL), Key::Interrupt);
         assert_eq!(meaning(KeyCode::Char('n'), KeyModifiers::CONTROL), Key::Other);
-        assert_eq!(meaning(KeyCode::Enter, KeyModifiers::NONE), Key::Other);
+        assert_eq!(meaning(KeyCode::Tab, KeyModifiers::NONE), Key::Other);
     }
 }

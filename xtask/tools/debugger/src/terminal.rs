@@ -1,27 +1,60 @@
 //! The steps of a failure without a browser.
 
+use std::collections::BTreeMap;
+
 use report::terminal::sanitize;
 use report::trail::Recording;
-use xtask::{Context, Failure};
+use xtask::learner::watch::screen::Size;
+use xtask::learner::watch::{steps, terminal};
+use xtask::show::steps::{Debugged, Stepper, code_columns};
+use xtask::system::stdout;
+use xtask::{Context, Failure, Paint};
 
 use crate::copy::ProbedCopy;
 use crate::excerpt;
 use crate::listing::Lister;
 use crate::replay::{Probed, Replayed};
 
-pub fn print_json(_: &Context, _: usize, _: &ProbedCopy, _: &Probed, _: &Recording) {}
+/// Prints the steps for `watch`, with their code in this many columns.
+pub fn print_json(context: &Context, columns: usize, copy: &ProbedCopy, probed: &Probed, plain: &Recording) {
+    stdout::print_json(&with_code(context.paint.within(columns), copy, probed, plain));
+}
 
+/// Opens the page in a browser. Without one, the terminal shows the steps.
 pub fn open_page_or_steps(
-    _: &Context,
-    _: &str,
-    _: &ProbedCopy,
-    _: &Probed,
+    context: &Context,
+    id: &str,
+    copy: &ProbedCopy,
+    probed: &Probed,
     original: &Replayed,
 ) -> Result<(), Failure> {
-    if open::that_detached(&original.page).is_err() {
-        eprintln!("No browser could be started. Open that file in one, or print a step with --at.");
+    if steps::has_a_browser() && open::that_detached(&original.page).is_ok() {
+        return Ok(());
     }
-    Ok(())
+    if !terminal::is_there() {
+        eprintln!("No browser could be started. Open that file in one, or print a step with --at.");
+        return Ok(());
+    }
+    let paint = context.paint.within(code_columns(Size::of_the_terminal().columns));
+    let mut stepper = Stepper::new(Recording::default());
+    stepper.add_code(Ok(with_code(paint, copy, probed, &original.recording)));
+    steps::browse(context.paint, id, stepper)
+}
+
+fn with_code(paint: Paint, copy: &ProbedCopy, probed: &Probed, plain: &Recording) -> Debugged {
+    let note = probed.note.map(|note| note.to_string());
+    let Some((map, recording)) = &probed.found else {
+        return Debugged { recording: plain.clone(), code: BTreeMap::new(), note };
+    };
+    let mut lister = Lister::new(copy, map);
+    let mut recording = recording.clone();
+    let mut code = BTreeMap::new();
+    for step in &mut recording.steps {
+        let listing = lister.listing(step);
+        code.extend(listing.map(|listing| (step.number, excerpt::text(paint, copy, &lister, &listing))));
+        step.stretches.clear();
+    }
+    Debugged { recording, code, note }
 }
 
 /// All steps with this label.

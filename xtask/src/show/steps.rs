@@ -20,6 +20,9 @@ const MIN_COLUMNS_SIDE_BY_SIDE: usize = 150;
 const LIST_COLUMNS: usize = 60;
 const DIVIDER: &str = " │ ";
 
+/// The indentation of a line of code that goes on in another row.
+const CODE_INDENT: usize = 11;
+
 /// A list above the step gets one of this many rows.
 const LIST_SHARE: usize = 4;
 
@@ -123,18 +126,20 @@ impl Stepper {
         self.steps().iter().position(|step| step.number == number)
     }
 
-    /// `step 4 of 15`, with its time.
+    /// `step 4 of 15, at 12 ms`, with the numbers that the report has.
     pub fn place(&self) -> String {
-        let Some((step, last)) = self.step().zip(self.steps().last()) else { return String::new() };
-        match step.at_ms {
-            Some(at_ms) => format!("step {} of {}, at {at_ms} ms", step.number, last.number),
-            None => format!("call {} of {}", step.number, last.number),
-        }
+        let Some(step) = self.step() else { return String::new() };
+        let is_numbered = self.is_numbered();
+        let number = |step: &RecordedStep| if is_numbered { step.label } else { Some(step.number as u64) };
+        let noun = if self.run.recording.is_of_calls { "call" } else { "step" };
+        let place = number(step).zip(self.steps().iter().rev().find_map(number));
+        let place = place.map(|(number, last)| format!("{noun} {number} of {last}"));
+        Vec::from_iter(place.into_iter().chain(step.at_ms.map(|at_ms| format!("at {at_ms} ms")))).join(", ")
     }
 
     /// The list and the selected step, in at most this many columns and rows.
     pub fn draw(&mut self, paint: Paint, width: usize, height: usize) -> String {
-        let step = Vec::from_iter(self.text(paint).lines().flat_map(|it| fold::between_words(it, code_columns(width))));
+        let step = self.rows_of_the_step(paint, code_columns(width));
         if width < MIN_COLUMNS_SIDE_BY_SIDE {
             let list = self.list(paint, width, (height / LIST_SHARE).max(1));
             let rule = paint.dim(&"─".repeat(width));
@@ -159,6 +164,11 @@ impl Stepper {
         self.steps().get(self.selected)
     }
 
+    /// Whether the labels of the steps are numbers, as in a short run, and not times.
+    fn is_numbered(&self) -> bool {
+        self.steps().iter().any(|step| step.label != step.at_ms)
+    }
+
     /// Selects the step with this number, or else the last.
     fn select(&mut self, number: usize) {
         let place = self.steps().iter().position(|step| step.number == number);
@@ -169,7 +179,8 @@ impl Stepper {
     fn list(&self, paint: Paint, width: usize, height: usize) -> Vec<String> {
         let steps = self.steps();
         let first = self.selected.saturating_sub(height / 2).min(steps.len().saturating_sub(height));
-        let label = |step: &RecordedStep| step.label.map(|label| label.to_string()).unwrap_or_default();
+        let unit = if self.is_numbered() { "" } else { " ms" };
+        let label = |step: &RecordedStep| step.label.map(|label| format!("{label}{unit}")).unwrap_or_default();
         let label_columns = steps.iter().map(|step| label(step).len()).max().unwrap_or(0);
         let row = |(index, step): (usize, &RecordedStep)| {
             let mark = if self.run.recording.focus == Some(step.number) { " ◀" } else { "" };
@@ -184,17 +195,18 @@ impl Stepper {
     }
 
     /// The selected step: its event, what it changed, and its code.
-    fn text(&self, paint: Paint) -> String {
+    fn rows_of_the_step(&self, paint: Paint, width: usize) -> Vec<String> {
         let mut lines = Vec::new();
         if let Some(step) = self.step() {
             lines.push(paint.strong(&sanitize(&step.title)));
+            lines.extend(step.outcomes.chunk_by(share_a_line).map(|outcomes| format!("  {}", joined(paint, outcomes))));
             lines.extend(
                 (self.run.recording.focus == Some(step.number)).then(|| paint.bad("  ◀ The promise breaks here.")),
             );
-            lines.extend(step.outcomes.iter().map(|outcome| format!("  {}", outcome_text(paint, outcome))));
         }
+        let mut rows = Vec::from_iter(lines.iter().flat_map(|text| rows_of(text, width, 4)));
         let code = self.step().and_then(|step| self.run.code.get(&step.number));
-        lines.extend(code.map(|code| code.trim_end().to_owned()));
+        rows.extend(code.into_iter().flat_map(|code| rows_of(code, width, CODE_INDENT)));
         let remark = match (&self.run.note, code) {
             _ if self.is_code_due => {
                 Some("Your code follows in a moment. The first time, the debugger has to be compiled.")
@@ -203,8 +215,8 @@ impl Stepper {
             (None, None) => Some("None of your code ran in this step."),
             (None, Some(_)) => None,
         };
-        lines.extend(remark.map(|remark| paint.dim(remark)));
-        lines.join("\n")
+        rows.extend(remark.into_iter().flat_map(|remark| rows_of(&paint.dim(remark), width, 0)));
+        rows
     }
 
     /// The rows of the selected step that are in view, and a last one that counts the rest.
@@ -221,12 +233,29 @@ impl Stepper {
     }
 }
 
-/// What the list says after the title of a step: its changes and faults, or else its other effects.
+/// The rows of a text. Those that continue a line are indented.
+fn rows_of(text: &str, width: usize, indent: usize) -> Vec<String> {
+    let folded = |line: &str| {
+        let fits = columns(&without_ansi(line)) <= width;
+        let rows = fold::between_words(line, if fits { width } else { width.saturating_sub(indent) });
+        rows.into_iter().enumerate().map(move |(nth, row)| " ".repeat(if nth == 0 { 0 } else { indent }) + &row)
+    };
+    text.lines().flat_map(folded).collect()
+}
+
+/// Changes stand together, and so do effects. That leaves a small terminal room for the code.
+fn share_a_line(one: &Outcome, next: &Outcome) -> bool {
+    matches!((one, next), (Outcome::Change(_), Outcome::Change(_)) | (Outcome::Effect(_), Outcome::Effect(_)))
+}
+
+fn joined<'o>(paint: Paint, outcomes: impl IntoIterator<Item = &'o Outcome>) -> String {
+    Vec::from_iter(outcomes.into_iter().map(|outcome| outcome_text(paint, outcome))).join("; ")
+}
+
+/// What the list says after the title of a step. Its faults come first, because the line may be cut.
 fn gist(step: &RecordedStep) -> String {
-    let is_main = |outcome: &&Outcome| matches!(outcome, Outcome::Change(_) | Outcome::Fault(_));
-    let (main, others): (Vec<_>, Vec<_>) = step.outcomes.iter().partition(is_main);
-    let words = main.into_iter().chain(others).map(|outcome| one_line(&outcome_text(Paint::plain(), outcome)));
-    format!("  {}", Vec::from_iter(words).join("; ")).trim_end().to_owned()
+    let (faults, others): (Vec<_>, Vec<_>) = step.outcomes.iter().partition(|it| matches!(it, Outcome::Fault(_)));
+    format!("  {}", one_line(&joined(Paint::plain(), faults.into_iter().chain(others)))).trim_end().to_owned()
 }
 
 fn outcome_text(paint: Paint, outcome: &Outcome) -> String {

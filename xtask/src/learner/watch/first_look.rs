@@ -38,13 +38,11 @@ impl FirstLook {
     /// The news, followed by an empty line; or else nothing.
     pub fn news(&self, paint: Paint) -> String {
         let Some((failure, replayed)) = self.failure.as_ref().zip(self.replayed.get()) else { return String::new() };
-        let (headline, detail) = match replayed.status {
-            CheckStatus::Holds => {
-                (paint.good("✓ The run that failed holds now. The rest is being checked."), failure.title())
-            }
-            _ if replayed.shows_a_bug() => (paint.bad("✗ The run that failed still fails."), replayed.message.clone()),
+        let headline = match replayed.status {
+            CheckStatus::Holds => paint.good("✓ The run that failed holds now. The rest is being checked."),
+            _ if replayed.shows_a_bug() => paint.bad("✗ The run that failed still fails."),
             _ => return String::new(),
         };
-        format!("{headline}\n{}\n", wrap::hanging(&report::terminal::sanitize(&detail), "  ", "  ", paint.columns()))
+        format!("{headline}\n{}\n", wrap::hanging(&failure.title(), "  ", "  ", paint.columns()))
     }
 }

@@ -48,6 +48,18 @@ fn the_steps_are_there_before_the_code_and_the_selection_outlasts_its_arrival() 
 }
 
 #[test]
+fn a_step_has_the_number_or_the_time_that_the_report_has_for_it() {
+    let labelled = |label: fn(&RecordedStep) -> Option<u64>| {
+        let mut run = run();
+        run.steps.iter_mut().for_each(|step| step.label = label(step));
+        Stepper::new(run)
+    };
+    // A short run leaves out the boots.
+    assert_eq!(labelled(|step| (step.number as u64).checked_sub(4)).place(), "step 26 of 36, at 300 ms");
+    assert!(drawn(&mut labelled(|step| step.at_ms)).contains("> 300 ms  n2 gets Vote"));
+}
+
+#[test]
 fn a_message_leads_to_its_sender_and_no_move_leaves_the_run() {
     let mut stepper = Stepper::new(run());
     let moves = [Move::ToSender, Move::ToSender, Move::Back, Move::Back, Move::Last, Move::Forward, Move::First];

@@ -48,16 +48,6 @@ impl Wanted<'_> {
     }
 }
 
-impl Selection<'_> {
-    /// Whether every exercise of every chapter is in it.
-    pub fn is_everything(&self, course: &Course) -> bool {
-        let whole = |part: &Part<'_>| {
-            part.exercises.len() == part.chapter.exercises.len() && part.exercises.iter().all(Wanted::is_whole)
-        };
-        self.chapters.len() == course.chapters.len() && self.chapters.iter().all(whole)
-    }
-}
-
 /// What one target means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Meaning<'t> {
@@ -244,7 +234,9 @@ mod tests {
     fn no_target_is_the_whole_course() {
         let course = course();
         let selection = select(&course, &[]).expect("nothing to resolve");
-        assert!(selection.is_everything(&course));
+        let is_whole =
+            |part: &Part<'_>| part.exercises.iter().filter(|it| it.is_whole()).count() == part.chapter.exercises.len();
+        assert!(selection.chapters.iter().all(is_whole));
         assert_eq!(selection.chapters.len(), 2);
     }
 

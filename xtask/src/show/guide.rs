@@ -46,7 +46,7 @@ pub(super) fn read_first(paint: Paint, before: &[Reading]) -> String {
 }
 
 /// What to tell a learner who has solved an exercise that is a milestone, and an empty line; or else nothing.
-pub fn milestone(context: &Context, exercise: &Exercise) -> String {
+pub(super) fn milestone(context: &Context, exercise: &Exercise) -> String {
     if exercise.solved.is_empty() { String::new() } else { wrapped(context.paint, &exercise.solved, "") + "\n" }
 }
 

@@ -41,7 +41,6 @@ pub mod viewport;
 
 pub use exercise::{at_a_glance, details};
 pub use failure::{check_to_explain, story};
-pub use guide::milestone;
 pub use layout::note;
 pub(crate) use next::edit;
 pub(crate) use notes::of_a_pass as notes_of_a_pass;

@@ -19,11 +19,9 @@
 //!
 //! - [`causality`]: which events could have influenced which ([`HappensBefore`]).
 //! - [`replicas`]: convergence, and causal order.
-//! - [`agreement`]: consensus, broadcast, elections.
 //! - [`order`]: whether the orders in which nodes deliver messages fit into one order.
 //! - [`sequence`]: whether all lists that replicas have shown fit into one order of their elements.
-//! - [`log`]: log matching, and state-machine safety.
-//! - [`commitment`]: atomic commitment.
+//! - [`log`]: log matching.
 //!
 //! In the search for a linearization, a *guess* is an operation whose outcome is unknown, and that the search places in
 //! its order.
@@ -38,9 +36,7 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
-pub mod agreement;
 pub mod causality;
-pub mod commitment;
 pub mod format;
 pub mod history;
 pub mod linearizability;

@@ -42,36 +42,6 @@ pub fn matching<T: Ord, C: PartialEq>(logs: &[Log<T, C>]) -> Result<(), Violatio
     Ok(())
 }
 
-/// An observation that a node applied an entry to its state machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Applied<N, V> {
-    /// The state machine. A machine that a restart empties counts as a new one, so identify it by node and incarnation.
-    pub machine: N,
-    /// The index of the entry.
-    pub index: u64,
-    /// The entry that was applied.
-    pub entry: V,
-}
-
-/// State-machine safety: no two machines apply different entries at the same index. Also, each machine applies
-/// consecutive indices, from wherever it begins.
-pub fn applied_alike<N: Ord, V: PartialEq>(applied: &[Applied<N, V>]) -> Result<(), Violation> {
-    let mut first: BTreeMap<u64, usize> = BTreeMap::new();
-    let mut last: BTreeMap<&N, usize> = BTreeMap::new();
-    for (index, now) in applied.iter().enumerate() {
-        let earlier = *first.entry(now.index).or_insert(index);
-        if applied[earlier].entry != now.entry {
-            return Err(Violation::new(Rule::StateMachineSafety, index, earlier));
-        }
-        if let Some(before) = last.insert(&now.machine, index)
-            && applied[before].index.checked_add(1) != Some(now.index)
-        {
-            return Err(Violation::new(Rule::AppliedInOrder, index, before));
-        }
-    }
-    Ok(())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -80,10 +50,6 @@ mod tests {
     fn log(first_index: u64, entries: &str) -> Log<char, String> {
         let entry = |entry: &str| (entry.chars().next().unwrap(), entry[1..].to_owned());
         Log { first_index, entries: entries.split_whitespace().map(entry).collect() }
-    }
-
-    fn applied(observations: &[(char, u64, char)]) -> Vec<Applied<char, char>> {
-        observations.iter().map(|&(machine, index, entry)| Applied { machine, index, entry }).collect()
     }
 
     #[test]
@@ -109,26 +75,5 @@ mod tests {
         assert_eq!(matching(&[log(1, "1a 1b 3d"), log(3, "3d 3e")]), Ok(()));
         let differs = matching(&[log(1, "1a 1b 3d 3e"), log(3, "2c 3e")]);
         assert_eq!(differs, Err(Violation::new(Rule::LogMatching { index: 3 }, 1, 0)));
-    }
-
-    #[test]
-    fn machines_that_apply_the_same_in_order_are_alike() {
-        let observations = applied(&[('a', 1, 'x'), ('a', 2, 'y'), ('b', 1, 'x'), ('c', 2, 'y'), ('c', 3, 'z')]);
-        assert_eq!(applied_alike(&observations), Ok(()));
-    }
-
-    #[test]
-    fn machines_that_apply_different_entries_at_an_index_are_not() {
-        let observations = applied(&[('a', 1, 'x'), ('b', 1, 'x'), ('a', 2, 'y'), ('b', 2, 'z')]);
-        assert_eq!(applied_alike(&observations), Err(Violation::new(Rule::StateMachineSafety, 3, 2)));
-    }
-
-    #[test]
-    fn a_machine_neither_skips_nor_repeats_an_index() {
-        for index in [1, 3] {
-            let entry = if index == 1 { 'x' } else { 'z' };
-            let observations = applied(&[('a', 1, 'x'), ('b', 1, 'x'), ('a', index, entry)]);
-            assert_eq!(applied_alike(&observations), Err(Violation::new(Rule::AppliedInOrder, 2, 0)), "index {index}");
-        }
     }
 }

@@ -44,8 +44,7 @@ impl<N: Copy + Ord, M: Copy + Ord> Orders<N, M> {
         Orders { max_nodes: 2, ..Self::acyclic() }
     }
 
-    /// Takes note of the next delivery. If the node has delivered the message before, only the first time counts; see
-    /// [`at_most_once`](crate::agreement::at_most_once).
+    /// Takes note of the next delivery. If the node has delivered the message before, only the first time counts.
     ///
     /// # Errors
     ///

@@ -382,16 +382,31 @@ impl<'a, X: Experiment> Case<'a, X> {
                 Some(_) => return None,
                 None => (self.experiment.start_ms(entry), entry.to_string()),
             };
-            Some((start_ms, self.experiment.request_of(entry).unzip(), text))
+            Some(GivenStep { start_ms, request: self.experiment.request_of(entry), text })
         };
         let mut steps = Vec::from_iter(self.plan.entries.iter().filter_map(step));
         let implied = self.experiment.implied_faults(&self.plan.entries, &trace);
-        steps.extend(implied.into_iter().map(|(at_ms, text)| (Some(at_ms), (None, None), text)));
-        steps.sort_by_key(|(start_ms, ..)| start_ms.unwrap_or(u64::MAX));
-        let given = steps.iter().filter_map(|(start_ms, (at_ms, lane), _)| Some((start_ms.or(*at_ms)?, *lane)));
-        trace.given = given.collect();
-        let entries = steps.into_iter().map(|(.., text)| text).collect();
+        steps.extend(implied.into_iter().map(|(at_ms, text)| GivenStep { start_ms: Some(at_ms), request: None, text }));
+        steps.sort_by_key(|step| step.start_ms.unwrap_or(u64::MAX));
+        trace.given = steps.iter().filter_map(GivenStep::place).collect();
+        let entries = steps.into_iter().map(|step| step.text).collect();
         Failure { entries, schedule: self.run_id.clone(), entries_before: self.entries_before, trace }
+    }
+}
+
+/// An entry or a fault, as the report of a run lists it.
+struct GivenStep {
+    start_ms: Option<u64>,
+    /// The time and the lane of its request, if it makes one.
+    request: Option<(u64, sim::Lane)>,
+    text: String,
+}
+
+impl GivenStep {
+    /// Its time, and its lane if it has one.
+    fn place(&self) -> Option<(u64, Option<sim::Lane>)> {
+        let (request_ms, lane) = self.request.unzip();
+        Some((self.start_ms.or(request_ms)?, lane))
     }
 }
 

@@ -21,8 +21,6 @@ struct Run {
 pub struct Model {
     /// Ids of all exercises, and whether each passed its last run.
     exercises: Vec<(String, bool)>,
-    /// The indices of those that no chapter needs.
-    optional: Vec<usize>,
     /// The indices of those that a syllabus still asks for, in its order; none without a syllabus.
     way: Option<Vec<usize>>,
     /// The index of the exercise that follows the current one, without a syllabus.
@@ -60,7 +58,6 @@ impl Model {
         let due_ms = None;
         Model {
             exercises,
-            optional: Vec::new(),
             way: None,
             detour: None,
             pages: 1,
@@ -74,11 +71,6 @@ impl Model {
             due_ms,
             opening: !chosen,
         }
-    }
-
-    /// Says that no chapter needs the exercises at these indices. They are the next one only if all others pass.
-    pub fn with_optional(self, optional: Vec<usize>) -> Self {
-        Model { optional, ..self }
     }
 
     /// Says which exercises a syllabus still asks for, in its order. Only these can be the next one.
@@ -280,10 +272,7 @@ impl Model {
     fn next_index(&self) -> usize {
         let total = self.exercises.len();
         let later = |step: usize| (self.current + step) % total;
-        let open = (1..total)
-            .map(later)
-            .filter(|index| !self.exercises[*index].1)
-            .min_by_key(|index| self.optional.contains(index));
+        let open = (1..total).map(later).find(|index| !self.exercises[*index].1);
         self.next_on_the_way().or(self.detour).or(open).unwrap_or_else(|| later(1))
     }
 

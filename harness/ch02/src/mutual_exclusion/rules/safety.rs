@@ -54,7 +54,8 @@ impl Monitor<Locking> for Exclusion {
             (None, Fact::Output(Answer::Entered)) => {
                 let why = if self.phase(node) == Phase::Inside { "was already inside" } else { "was not waiting" };
                 let happened = format!("{node} output `Entered` although it {why}");
-                let (expected, actual) = ("one `Entered` for each `Enter`", "an `Entered` without a request");
+                let expected = "one `Entered` for each `Enter`";
+                let actual = "an `Entered` without a request";
                 return Err(Violation::of(ONLY_WHILE_WAITING, happened, expected, actual).about([node]));
             }
             (None, _) => {}

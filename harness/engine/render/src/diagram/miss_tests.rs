@@ -6,6 +6,10 @@ use sim::{EventId, Lane, Tone};
 
 use super::*;
 
+fn missed_deadline_diagram(trace: &Trace, view: &View) -> Text {
+    diagrams_by_size(trace, view, Focus::Missing, view.max_rows).swap_remove(0)
+}
+
 const MS: u64 = 1_000;
 
 fn deliver(trace: &mut Trace, at_ms: u64, (from, to): (u16, u16), label: &str) -> EventId {

@@ -103,8 +103,8 @@ use self::selection::{MergedFaults, Selection};
 pub use claims::Claim;
 pub use page::Drawing;
 pub use sizes::{MAX_WHOLE_EVENTS, WHOLE_ROWS, drawings};
-pub use states::{node_state, node_states};
-pub use steps::{StepDiagram, Steps, TimedSteps, loops, step_count, step_diagram};
+pub use states::node_state;
+pub use steps::{StepDiagram, Steps, TimedSteps, loops};
 pub use view::{Focus, Needs, Outline, View};
 
 /// Draws `trace`, or the part of it that `view` asks for. Without events the text is empty.
@@ -114,15 +114,6 @@ pub use view::{Focus, Needs, Outline, View};
 /// If an event names a lane, or the focus an event, that the trace doesn't have.
 pub fn diagram(trace: &Trace, view: &View) -> Text {
     diagrams_by_size(trace, view, Focus::Happened, view.max_rows).swap_remove(0)
-}
-
-/// As [`diagram`], for a focus that says what is [missing](Focus::Missing).
-///
-/// # Panics
-///
-/// As [`diagram`] does.
-pub fn missed_deadline_diagram(trace: &Trace, view: &View) -> Text {
-    diagrams_by_size(trace, view, Focus::Missing, view.max_rows).swap_remove(0)
 }
 
 /// The diagram that `view` asks for, followed by shorter and shorter versions, down to `min_rows` lines. The caller

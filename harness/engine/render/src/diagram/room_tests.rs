@@ -77,14 +77,6 @@ fn a_long_message_shows_the_fields_that_have_changed_since_the_one_above() {
 }
 
 #[test]
-fn the_state_of_the_marked_node_comes_last() {
-    let trace = sim::inspect::during(voting);
-    let at_the_end = node_states(&trace, EventId(trace.len() - 1), 76).to_plain();
-    assert_eq!(at_the_end, "state of n2: vote: None; no timer is set\nstate of n1: vote: Some(1); no timer is set");
-    assert!(node_states(&voting(), EventId(0), 76).is_empty());
-}
-
-#[test]
 fn a_broadcast_that_arrives_after_its_sender_has_crashed_is_not_sent_again() {
     let mut trace = Trace::new(["n1", "n2", "n3"]);
     let sent = [1, 2].map(|to| (trace.send(0, Lane(0), Lane(to), "Last"), Lane(to)));

@@ -62,13 +62,6 @@ pub fn node_state(trace: &Trace, focus: EventId, node: Lane, width: usize) -> Te
     text
 }
 
-/// As [`node_state`], for all nodes. The node of the focus comes last.
-pub fn node_states(trace: &Trace, focus: EventId, width: usize) -> Text {
-    let mut nodes = Vec::from_iter((0..trace.inspection.nodes as u16).map(Lane));
-    nodes.sort_by_key(|node| trace.events.get(focus.0 as usize).is_some_and(|event| event.lane == *node));
-    Text { lines: nodes.into_iter().flat_map(|node| node_state(trace, focus, node, width).lines).collect() }
-}
-
 /// The states of the first of these nodes after the step that has the focus. The very first comes last.
 pub(super) fn states_of(run: &SteppedRun, focus: EventId, nodes: &[Lane], width: usize) -> Text {
     let step = run.index_of(focus).map(|index| &run.steps[index]);

@@ -22,14 +22,6 @@ fn press(model: &mut Model, key: Key) -> Vec<Action> {
 }
 
 #[test]
-fn the_next_exercise_is_one_that_a_chapter_needs() {
-    let exercises = ["a", "further", "b"].map(|id| (id.to_owned(), false)).to_vec();
-    let mut model = Model::new(exercises, 0, true).with_optional(vec![1]);
-    model.handle(Event::Key(Key::Next), 0);
-    assert_eq!(model.exercise(), "b");
-}
-
-#[test]
 fn a_syllabus_gives_the_order_and_may_lead_to_more_of_an_exercise_that_passes() {
     let mut model = idle();
     model.lead_along(["a", "c", "a", "b"]);
@@ -246,7 +238,7 @@ fn the_key_of_the_lesson_skips_no_text() {
 
 #[test]
 fn a_detour_comes_before_the_next_required_exercise() {
-    let mut model = idle().with_optional(vec![2]);
+    let mut model = idle();
     model.detour_to(Some("c"));
     press(&mut model, Key::Next);
     assert_eq!(model.exercise(), "c");

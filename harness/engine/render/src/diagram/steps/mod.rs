@@ -140,13 +140,3 @@ impl<'a> Steps<'a> {
         (sheet, upkeep.len())
     }
 }
-
-/// The [diagram](Steps::diagram) of [these steps](Steps::of).
-pub fn step_diagram(trace: &Trace, starts: &[EventId], focus: Option<EventId>, width: usize) -> StepDiagram {
-    Steps::of(trace, starts, focus).diagram(width)
-}
-
-/// The [number](Steps::count) of [these steps](Steps::of).
-pub fn step_count(trace: &Trace, starts: &[EventId], focus: Option<EventId>) -> usize {
-    Steps::of(trace, starts, focus).count()
-}

@@ -268,7 +268,6 @@ mod tests {
             states: "state\n".repeat(state_rows) + "\n",
             line_kinds: (0..18 + state_rows).map(kind).collect(),
             verdict: format!("✗ headline\n{}", "value\n".repeat(verdict_rows - 1)),
-            ..Body::default()
         }
     }
 

@@ -7,7 +7,7 @@
 use sim::{EventId, Lane, Life, Tone};
 
 use super::*;
-use crate::specimens::{cluster, voting};
+use crate::specimens::cluster;
 
 const MS: u64 = 1_000;
 

@@ -33,7 +33,7 @@ pub use subject::run_as_wrapper_of_rustc;
 pub mod copy;
 mod excerpt;
 mod listing;
-mod marks;
+pub mod marks;
 mod page;
 pub mod probes;
 mod replay;

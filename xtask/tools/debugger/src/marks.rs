@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use report::trail::Hit;
 
-use crate::probes::{Map, Probe};
+use crate::probes::{Function, Map, Piece};
 
 /// What the probes show about a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,39 +19,56 @@ pub enum Mark {
 
 /// Marks the lines of one function.
 pub struct Marker {
-    /// Its lines that have code, each with the probes that say whether it ran.
-    owners: BTreeMap<usize, Vec<usize>>,
+    /// Its lines that have code, each with the pieces that decide its mark.
+    lines: BTreeMap<usize, Vec<Piece>>,
 }
 
 impl Marker {
     /// For the function with this index, whose file has these lines.
     pub fn new(map: &Map, function: usize, lines: &[&str]) -> Self {
-        let probes = Vec::from_iter(map.probes.iter().enumerate().filter(|(_, probe)| probe.function == function));
+        let own = &map.functions[function];
         let is_code = |line: &usize| {
             let text = lines[line - 1].trim_start();
             !text.is_empty() && !text.starts_with("//")
         };
-        let lines = map.functions[function].lines.clone().filter(is_code);
-        Marker { owners: lines.map(|line| (line, owners(&probes, line))).collect() }
+        let mut lines = BTreeMap::from_iter(own.lines.clone().filter(is_code).map(|line| (line, Vec::new())));
+        let is_within = |it: &&Function| it.file == own.file && own.lines.contains(it.lines.end());
+        for piece in map.functions[function..].iter().take_while(is_within).flat_map(|it| &it.pieces) {
+            lines.entry(piece.line).and_modify(|pieces| pieces.push(piece.clone()));
+        }
+        for pieces in lines.values_mut() {
+            if pieces.iter().any(|piece| !piece.is_bracket) {
+                pieces.retain(|piece| !piece.is_bracket);
+            }
+        }
+        Marker { lines }
     }
 
     /// Each line with its mark, for a stretch with these hits. Their keys are the numbers of the probes.
+    ///
+    /// A line ran if some of its code did, and is skipped if none of it did.
     pub fn marks(&self, hits: &BTreeMap<usize, &Hit>) -> impl Iterator<Item = (usize, Mark)> {
-        self.owners.iter().map(|(line, owners)| match owners.iter().any(|probe| hits.contains_key(probe)) {
-            true => (*line, Mark::Ran),
-            false if owners.is_empty() => (*line, Mark::Unknown),
-            false => (*line, Mark::Skipped),
+        let either = |one, other| match (one, other) {
+            (Mark::Ran, _) | (_, Mark::Ran) => Mark::Ran,
+            (Mark::Skipped, Mark::Skipped) => Mark::Skipped,
+            _ => Mark::Unknown,
+        };
+        self.lines.iter().map(move |(line, pieces)| {
+            (*line, pieces.iter().map(|piece| mark(piece, hits)).reduce(either).unwrap_or(Mark::Unknown))
         })
     }
 }
 
-/// The probes that say whether a line ran: those that begin in it, or else that of the innermost code around it.
-fn owners(probes: &[(usize, &Probe)], line: usize) -> Vec<usize> {
-    let beginning =
-        Vec::from_iter(probes.iter().filter(|(_, it)| *it.lines.start() == line).map(|(number, _)| *number));
-    if !beginning.is_empty() {
-        return beginning;
+fn mark(piece: &Piece, hits: &BTreeMap<usize, &Hit>) -> Mark {
+    if piece.is_certain && hits.contains_key(&piece.before.start) {
+        return Mark::Ran;
     }
-    let around = probes.iter().rfind(|(_, probe)| probe.lines.contains(&line));
-    Vec::from_iter(around.map(|(number, _)| *number))
+    let has_hit_before = hits.range(piece.before.clone()).next().is_some();
+    let has_hit_after = piece.after.iter().any(|probe| hits.contains_key(probe));
+    // In async code any event ends a stretch, even within a statement. So a hit after the piece is no proof by itself.
+    match (has_hit_before, has_hit_after) {
+        (true, true) => Mark::Ran,
+        (false, false) if !piece.has_unseen_way_in => Mark::Skipped,
+        _ => Mark::Unknown,
+    }
 }

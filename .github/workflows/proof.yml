@@ -46,7 +46,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # ci reads earlier releases from the history
-      - run: rustup toolchain install ${{ matrix.rust }} --no-self-update --profile minimal --component clippy,rustfmt,rust-analyzer,rust-src --target wasm32-unknown-unknown
+      - run: rustup toolchain install ${{ matrix.rust }} --no-self-update --profile minimal --component clippy,rustfmt,rust-analyzer,rust-src,llvm-tools --target wasm32-unknown-unknown
       # The other systems have no jail and no Wine, so they always skip some tests.
       - if: runner.os == 'Linux'
         run: .ci/github-linux
@@ -85,6 +85,6 @@ jobs:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # ci reads earlier releases from the history
-      - run: rustup toolchain install stable --no-self-update --profile minimal --component clippy,rustfmt,rust-analyzer,rust-src --target wasm32-unknown-unknown
+      - run: rustup toolchain install stable --no-self-update --profile minimal --component clippy,rustfmt,rust-analyzer,rust-src,llvm-tools --target wasm32-unknown-unknown
       - run: .ci/github-linux
       - run: cargo xtask ci --deep

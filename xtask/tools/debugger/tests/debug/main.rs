@@ -1,5 +1,6 @@
 //! `cargo xtask debug` as a learner runs it, on our solutions with planted bugs.
 
+mod marks;
 mod odd_code;
 mod page;
 mod specimens;

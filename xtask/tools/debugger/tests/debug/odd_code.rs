@@ -27,6 +27,24 @@ fn only_the_probes_that_do_not_compile_are_dropped() {
     assert!(code["files"][1]["name"].as_str().unwrap().ends_with("helper.rs"));
 }
 
+#[test]
+#[ignore = "full tier: compiles an exercise several times"]
+fn an_arm_that_reborrows_loses_only_its_own_probe() {
+    let statements = "let (time, spare) = (&mut 1, &mut 2);\nlet chosen = match message.time {\n\
+                      u64::MAX => &mut *spare,\n_ => time,\n};\n*chosen += 10;\n*time += 100;";
+    let code = code_with("debug-reborrow", statements, "");
+    assert!(has_note(&code, "*chosen = 11") && has_note(&code, "*time = 111"), "{code}");
+}
+
+#[test]
+#[ignore = "full tier: compiles an exercise several times"]
+fn a_value_whose_probe_would_keep_a_future_from_being_send_is_the_only_one_missing() {
+    let items = "\nfn later() -> impl Future + Send {\nasync {\nlet shared = std::rc::Rc::new(1);\ndrop(shared);\n\
+                 std::future::ready(()).await;\n}\n}\n";
+    let code = code_with("debug-not-send", "let answer = 42;", items);
+    assert!(has_note(&code, "answer = 42") && code["note"].as_str().unwrap().starts_with("A few values"), "{code}");
+}
+
 fn with_debug(name: &str, body: &str) -> Value {
     let items = format!(
         "\nstruct Odd(std::cell::Cell<u64>);\nimpl std::fmt::Debug for Odd {{\n\

@@ -49,10 +49,11 @@ struct Tally {
 /// The places at which a counter means something else than a mark.
 #[derive(Default)]
 struct Syntax {
-    /// The lines and columns of the patterns of arms. rustc counts some that are only tried, but an arm runs if it is chosen.
-    patterns: Vec<Range<(usize, usize)>>,
-    /// From the first line of a `match`, an arm or an async block to the last line that it leads to. Entering one of
-    /// these has no counter, and where there is a guard, rustc counts the variable that is read only if the guard holds.
+    /// The lines and columns whose counters are left out. A `?` is counted only if it returns, and most patterns only if
+    /// they match. Some patterns of arms are counted when they are tried, although an arm runs only if it is chosen.
+    ignored: Vec<Range<(usize, usize)>>,
+    /// From the first line of a `match`, an arm, a `for` or an async block to the last line that it leads to. Entering
+    /// one has no counter, and where there is a guard, rustc counts the variable that is read only if the guard holds.
     headings: Vec<RangeInclusive<usize>>,
 }
 
@@ -67,9 +68,22 @@ impl Visit<'_> for Syntax {
         for arm in &it.arms {
             let last = if arm.guard.is_some() { whole } else { arm.span() };
             self.headings.push(arm.span().start().line..=last.end().line);
-            self.patterns.push(place(arm.pat.span()));
         }
         visit::visit_expr_match(self, it);
+    }
+
+    fn visit_pat(&mut self, it: &syn::Pat) {
+        self.ignored.push(place(it.span()));
+    }
+
+    fn visit_expr_try(&mut self, it: &syn::ExprTry) {
+        self.ignored.push(place(it.question_token.span));
+        visit::visit_expr_try(self, it);
+    }
+
+    fn visit_expr_for_loop(&mut self, it: &syn::ExprForLoop) {
+        self.headings.push(it.span().start().line..=it.span().end().line);
+        visit::visit_expr_for_loop(self, it);
     }
 
     fn visit_expr_async(&mut self, it: &syn::ExprAsync) {
@@ -112,7 +126,7 @@ fn counted(tools: &Path, program: &Program, syntax: &Syntax, step: usize) -> BTr
         for line in start.0..=end.0 {
             let is_within = |column| {
                 ((start.0, start.1)..(end.0, end.1)).contains(&(line, column))
-                    && !syntax.patterns.iter().any(|pattern| pattern.contains(&(line, column)))
+                    && !syntax.ignored.iter().any(|it| it.contains(&(line, column)))
             };
             if (1..).zip(lines[line - 1]).any(|(column, letter)| is_within(column) && is_code(letter)) {
                 *counted.entry(line).or_default() |= start.2 > 0;

@@ -2,14 +2,17 @@
 //!
 //! This happens only if a folder was named, so tests and proofs write no files. A file is written next to its
 //! destination and then moved there. So a page that is open in a browser is the old one or the new one, never half of
-//! one. If the folder can't be written, only the files are missing.
+//! one. The [stamp](render::page::stamp) is written first and the page last, so a page never looks current beside the
+//! files of another run, even if the program is killed. If the folder can't be written, only the files are missing.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use render::export;
+use render::page::stamp::Stamp;
 use render::page::{self, Report, Story};
 use report::trail;
 
@@ -33,13 +36,21 @@ pub struct Stories {
     lesson_command: Option<String>,
     /// The name of the stage that each check belongs to, if the exercise has stages.
     pub(crate) stages: BTreeMap<String, String>,
+    /// The fingerprint of the code under test; empty if it is not known.
+    pub(crate) source: String,
 }
 
 impl Stories {
     /// Saves stories in this folder, which is created when it is needed.
     pub fn new(folder: impl Into<PathBuf>) -> Self {
         let replay_command = REPLAY_COMMAND.to_owned();
-        Stories { folder: folder.into(), replay_command, lesson_command: None, stages: BTreeMap::new() }
+        Stories {
+            folder: folder.into(),
+            replay_command,
+            lesson_command: None,
+            stages: BTreeMap::new(),
+            source: String::new(),
+        }
     }
 
     /// Lets the stories name other commands: one that replays the token after it, and one that shows a lesson.
@@ -75,7 +86,9 @@ impl Stories {
         let is_exported = !story.trace.events.is_empty() && export::is_small_enough(story.trace);
         let exports: Vec<(&str, String)> =
             EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
-        let mut files = vec![(page.clone(), page::page_with_report(&Story { exports: &exports, ..*story }, report))];
+        let html = page::page_with_report(&Story { exports: &exports, ..*story }, report);
+        let stamp = Stamp { written_ms: now_ms(), source: &self.source };
+        let mut files = vec![(path(Stamp::ENDING), stamp.script())];
         files.push((path(trail::ENDING), page::recording(story, report).to_json()));
         if is_exported && report.steps.is_none() {
             files.push((path("jsonl"), export::json_lines(story.trace)));
@@ -85,12 +98,20 @@ impl Stories {
             // The files of an earlier failure would be taken for this one's.
             EXPORTS.iter().for_each(|(ending, _)| drop(fs::remove_file(path(ending))));
         }
+        files.push((page.clone(), stamp.put_on(&html)));
         let written =
             fs::create_dir_all(&folder).and_then(|()| files.iter().try_for_each(|(path, text)| write(path, text)));
         written.map(|()| page).map_err(|error| {
+            // Some of them would be of this run, and some of an earlier one.
+            files.iter().for_each(|(path, _)| drop(fs::remove_file(path)));
             format!("The page of this story could not be kept: {} can't be written ({error}).", folder.display())
         })
     }
+}
+
+#[expect(clippy::disallowed_methods, reason = "a page says when it was written, and no verdict depends on that")]
+fn now_ms() -> u128 {
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()
 }
 
 /// Writes a file completely or not at all.
@@ -140,7 +161,7 @@ mod tests {
         assert_eq!(page, scratch.0.join("flaky_rpc/a_check.html"));
         let expected = ["a_check.html", "a_check.jsonl", "a_check.shiviz.log", "a_check.trace.json"];
         let mut names = scratch.names("flaky_rpc");
-        assert_eq!(names.remove(3), "a_check.steps.json");
+        assert_eq!(Vec::from_iter(names.drain(3..5)), ["a_check.stamp.js", "a_check.steps.json"]);
         assert_eq!(names, expected);
         let html = fs::read_to_string(page).expect("it was written");
         for name in &expected[1..] {
@@ -171,21 +192,30 @@ mod tests {
     }
 
     #[test]
-    fn a_huge_run_gets_a_page_alone() {
+    fn a_huge_run_is_not_exported() {
         let scratch = Scratch::new("huge");
         let mut trace = Trace::new(["client"]);
         for more in [1, MAX_EVENTS] {
             (0..more).for_each(|_| _ = trace.note(0, Lane(0), Tone::Plain, "ticks"));
             Stories::new(&scratch.0).keep("a_check", &story_of(&trace)).expect("the folder can be written");
         }
-        assert_eq!(scratch.names("flaky_rpc"), ["a_check.html"]);
+        assert_eq!(scratch.names("flaky_rpc"), ["a_check.html", "a_check.stamp.js", "a_check.steps.json"]);
     }
 
     #[test]
-    fn where_there_was_no_run_there_is_a_page_alone() {
+    fn where_there_was_no_run_nothing_is_exported() {
         let scratch = Scratch::new("no-run");
         Stories::new(&scratch.0).keep("a_law", &story_of(&Trace::default())).expect("the folder can be written");
-        assert_eq!(scratch.names("flaky_rpc"), ["a_law.html"]);
+        assert_eq!(scratch.names("flaky_rpc"), ["a_law.html", "a_law.stamp.js", "a_law.steps.json"]);
+    }
+
+    #[test]
+    fn a_story_that_cannot_be_written_in_full_leaves_no_page_beside_the_steps_of_another_run() {
+        let scratch = Scratch::new("half-written");
+        scratch.write("flaky_rpc/a_check.html", "of an earlier run");
+        scratch.write("flaky_rpc/a_check.steps.json/in the way", "");
+        assert!(Stories::new(&scratch.0).keep("a_check", &story_of(&Trace::default())).is_err());
+        assert_eq!(scratch.names("flaky_rpc"), ["a_check.steps.json"]);
     }
 
     #[test]

@@ -91,6 +91,7 @@ impl Request {
             "--seed" => self.options.seed = value.parse().expect("--seed is a number"),
             "--memory-mib" => memory::limit_mib(value.parse().expect("--memory-mib is a number")),
             "--stories" => self.stories = Some(Stories::new(value)),
+            "--source" => self.stories.as_mut().expect("--source comes after --stories").source = value,
             "--stage" => {
                 let (check, stage) = value.split_once('=').expect("--stage is CHECK=STAGE");
                 let stories = self.stories.as_mut().expect("--stage comes after --stories");

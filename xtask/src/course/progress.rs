@@ -83,6 +83,9 @@ pub struct Verdict {
     pub replay: Option<String>,
     /// The [`fingerprint`] of the source it was run on.
     pub source: String,
+    /// Whether this is the failure whose story the learner has seen last.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_shown: bool,
 }
 
 impl Verdict {
@@ -90,7 +93,8 @@ impl Verdict {
         let told = check.counterexample.as_ref().map(|example| &example.happened).filter(|text| !text.is_empty());
         let happened = told.unwrap_or(&check.message).clone();
         let promise = (check.promise() != check.name).then(|| check.promise().to_owned());
-        Verdict { status: check.status, happened, promise, replay: check.replay.clone(), source: source.to_owned() }
+        let replay = check.replay.clone();
+        Verdict { status: check.status, happened, promise, replay, source: source.to_owned(), is_shown: false }
     }
 }
 
@@ -179,6 +183,13 @@ impl Progress {
     pub(crate) fn refute(&mut self, exercise: &str, check: &CheckResult, source: &str) {
         let entry = self.exercises.entry(exercise.to_owned()).or_default();
         entry.promises.insert(check.name.clone(), Verdict::of(check, source));
+    }
+
+    /// Records that the learner has seen the story with this token, so that `debug` needs no check to find it.
+    pub fn set_shown(&mut self, exercise: &str, token: &str) {
+        for verdict in self.exercises.get_mut(exercise).into_iter().flat_map(|entry| entry.promises.values_mut()) {
+            verdict.is_shown = verdict.replay.as_deref() == Some(token);
+        }
     }
 
     /// Forgets everything about an exercise but the hints that were shown, because its stub is back.

@@ -350,8 +350,15 @@ mod tests {
     fn an_undecided_promise_says_what_that_means_and_why() {
         let shown = |status| {
             let happened = "Nothing was lost.".to_owned();
-            what_happened(&Verdict { status, happened, promise: None, replay: None, source: String::new() })
-                .into_string()
+            what_happened(&Verdict {
+                status,
+                happened,
+                promise: None,
+                replay: None,
+                source: String::new(),
+                is_shown: false,
+            })
+            .into_string()
         };
         assert_eq!(shown(CheckStatus::Undecided), format!("<p>{UNDECIDED} Nothing was lost.</p>"));
         assert_eq!(shown(CheckStatus::Violated), "<p>Nothing was lost.</p>");

@@ -6,7 +6,7 @@ use super::request::Request;
 use crate::Context;
 use crate::course::source::Unit;
 use crate::course::target::{Part, Wanted};
-use crate::course::{layers, scan, stub, submission};
+use crate::course::{layers, scan, stories, stub, submission};
 
 /// An exercise on its way to a result.
 pub(super) struct Entry<'c> {
@@ -17,6 +17,8 @@ pub(super) struct Entry<'c> {
     pub(super) units: Vec<Unit>,
     /// The exercise's source, or why there is none.
     pub(super) source: Result<String, String>,
+    /// The fingerprint of that code, for the stamps of its stories; `None` if no stories are kept.
+    pub(super) fingerprint: Option<String>,
     /// rustc's messages if it does not compile.
     pub(super) compiler: String,
     /// What the course can say about rustc's warnings, and then a note with these warnings.
@@ -49,7 +51,7 @@ impl Entry<'_> {
 /// The entries of each chapter in which something was asked for.
 pub(super) type Chapters<'c> = Vec<(&'c Part<'c>, Vec<Entry<'c>>)>;
 
-/// Reads the exercises that were asked for.
+/// Reads the exercises that were asked for, and removes the stories of their earlier versions.
 ///
 /// With `skip_stubs`, an exercise that is still the stub is not compiled. Its verdict is known: every check of a stub meets a
 /// `todo!()`, which `prove` verifies. So the first check of a fresh clone compiles nothing, and nobody waits for other exercises' worlds.
@@ -57,6 +59,11 @@ pub(super) fn read<'c>(context: &Context, request: &'c Request<'c>, skip_stubs: 
     let entry = |part: &Part<'_>, wanted: &'c Wanted<'c>| {
         let unit = request.source.unit(&context.root, part.chapter, &wanted.exercise.id);
         let units = request.source.units(&context.root, &context.course, &unit.name);
+        let fingerprint = request.stories.as_ref().map(|folder| {
+            let fingerprint = stories::fingerprint(&units);
+            stories::remove_outdated(context, folder, &unit.name, &fingerprint);
+            fingerprint
+        });
         let (source, unwritten_layers) = match &units[..] {
             [own] => (request.source.read(context, own), Vec::new()),
             // Notes on the text of a layer belong to that layer's exercise.
@@ -81,6 +88,7 @@ pub(super) fn read<'c>(context: &Context, request: &'c Request<'c>, skip_stubs: 
             unit,
             units,
             source,
+            fingerprint,
             compiler,
             warnings,
             program,

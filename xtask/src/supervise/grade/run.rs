@@ -124,13 +124,14 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
     let stages = entry.wanted.exercise.checks.iter().filter(|_| request.stories.is_some());
     let stages =
         stages.filter_map(|check| Some(["--stage".to_owned(), format!("{}={}", check.name, check.stage.as_ref()?)]));
+    let source = Vec::from_iter(entry.fingerprint.iter().flat_map(|it| ["--source".to_owned(), it.clone()]));
     let hash = entry.has_hand_written_hash.then(|| HAND_WRITTEN_HASH.to_owned());
     Some(Job {
         program: entry.program.clone()?,
         exercise: entry.wanted.exercise.id.clone(),
         checks: entry.wanted.by_stage(),
         unlisted: false,
-        options: [request.options(), stages.flatten().collect(), kept, found, Vec::from_iter(hash)].concat(),
+        options: [request.options(), source, stages.flatten().collect(), kept, found, Vec::from_iter(hash)].concat(),
         budget: context.course.budget,
         time: None,
         apart: false,

@@ -1,7 +1,8 @@
 //! `cargo xtask debug`: the learner's code beside each step of a failure.
 //!
 //! The failure is replayed twice. The learner's own build gives the verdict and the page. A copy with probes gives the
-//! lines that ran, and these are put into that page if both runs are the same. The learner's files are only read.
+//! lines that ran, and these are put into that page if both runs are the same. All of that happens in the build folder.
+//! Only a finished page is copied to the learner's stories, and the learner's code is only read.
 //!
 //! - `subject`: which failure is meant, and how its code is compiled.
 //! - [`probes`]: inserts them into a text; [`copy`]: the files that get them, and what happens if one does not compile.
@@ -16,8 +17,8 @@ use std::path::PathBuf;
 
 use xtask::build::programs::Programs;
 use xtask::build::sandbox;
-use xtask::course::checkout;
 use xtask::course::source::Source;
+use xtask::course::{checkout, stories};
 use xtask::system::files::cannot_write;
 use xtask::system::lock::Lock;
 use xtask::system::meter::Meter;
@@ -85,20 +86,22 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let meter = Meter::new();
     let source = Source::from_options(args.root.as_deref(), false)?;
     sandbox::enter(&context, &source, args.permission)?;
-    let subject = Subject::find(&context, args.target.as_deref(), source, &meter)?;
+    let wants_a_page = args.at.is_none() && args.steps_json.is_none();
+    let subject = Subject::find(&context, args.target.as_deref(), source, wants_a_page, &meter)?;
     if let Code::Project(project) = &subject.code {
         project.refuse_options(&[("--root", args.root.is_some())])?;
     }
-    let folder = context.scratch().join("debug").join(&subject.id);
+    let folder = subject::scratch(&context, &subject.id);
     fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
     let _alone = Lock::take(&folder.join("lock"), || meter.begin_step("waiting for another `debug`"));
     let programs = Programs::new(&context);
     let replayer =
         Replayer { context: &context, subject: &subject, is_whole: args.whole, programs: &programs, meter: &meter };
     let mut copy = ProbedCopy::of(&context.root, &subject.originals(&context), folder.join("copy"));
-    let original = replayer.original(&subject.stories(&context).unwrap_or_else(|| folder.join("pages")))?;
+    let mut original = replayer.original(&folder.join("original"))?;
     let probed = replayer.probed(&mut copy, &original, &folder.join("probed"))?;
     meter.clear();
+    subject.refuse_if_changed(&context)?;
     if let Some(label) = args.at {
         stdout::print(&terminal::step_as_text(&painted, &copy, &probed, &original.recording, label)?);
         return Ok(());
@@ -108,6 +111,15 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         return Ok(());
     }
     page::add_code(&original, &copy, &probed)?;
+    if let Some(pages) = &subject.pages {
+        original.page = stories::copy(&original.page, pages, &subject.id).map_err(|error| {
+            let folder = checkout::relative(&context.root, pages);
+            Failure::new(format!(
+                "The page can't be written to {folder}: {error}.\n\nCheck that the folder is writable and the disk isn't \
+                 full. `--at STEP` prints a step without a page."
+            ))
+        })?;
+    }
     stdout::print(&format!("{}\n", checkout::relative(&context.root, &original.page)));
     probed.note.into_iter().for_each(|note| eprintln!("{note}"));
     if args.no_open { Ok(()) } else { terminal::open_page_or_steps(&painted, &subject.id, &copy, &probed, &original) }

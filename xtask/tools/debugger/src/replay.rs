@@ -7,7 +7,7 @@ use report::Reason;
 use report::trail::{self, Recording};
 use report::{CheckResult, CheckStatus};
 use xtask::build::programs::Programs;
-use xtask::supervise::{self, Job};
+use xtask::supervise::{self, Job, Outcome};
 use xtask::system::meter::Meter;
 use xtask::{Context, Failure};
 
@@ -58,7 +58,8 @@ impl Replayer<'_> {
         let Subject { id, token, .. } = self.subject;
         let program = self.subject.build(self.context, None, self.programs, self.meter)?;
         let program = program.map_err(|messages| Failure::new(format!("`{id}` does not compile.\n\n{messages}")))?;
-        self.run(&program, stories).map_err(|result| {
+        self.run(&program, stories).map_err(|outcome| {
+            let result = &outcome.checks[0];
             Failure::new(match (result.status, &result.reason) {
                 (_, Some(Reason::TokenRefused(reason))) => format!("`{token}` can't be replayed: {reason}"),
                 (CheckStatus::Holds, _) => format!(
@@ -69,7 +70,11 @@ impl Replayer<'_> {
                     "Your code hangs in this run, so the run has no steps to show.\n\n\
                      This names the call and its input:\n  cargo xtask replay {token}"
                 ),
-                _ => format!("This run has no page, so there are no steps to show.\n\n{}", result.message),
+                _ => {
+                    // A note says why a page could not be written.
+                    let notes = String::from_iter(outcome.notes.iter().map(|note| format!("{}\n\n", note.text)));
+                    format!("This run has no page, so there are no steps to show.\n\n{notes}{}", result.message)
+                }
             })
         })
     }
@@ -109,7 +114,8 @@ impl Replayer<'_> {
                     }
                     _ => {
                         return Ok(without_code(
-                            "Your code is not shown, because its run goes differently each time it is replayed.",
+                            "Your code is not shown, because the debugger's copy of it makes another run. The code may \
+                             depend on its own place, as `file!()` and `Location::caller()` do, or on chance.",
                         ));
                     }
                 },
@@ -126,10 +132,10 @@ impl Replayer<'_> {
         }
     }
 
-    /// The error is a result without a page.
-    fn run(&self, program: &Path, stories: &Path) -> Result<Replayed, Box<CheckResult>> {
+    /// The error has a result without a page.
+    fn run(&self, program: &Path, stories: &Path) -> Result<Replayed, Box<Outcome>> {
         self.meter.begin_step("replaying the failure");
-        let Subject { id, check, token, .. } = self.subject;
+        let Subject { id, check, token, fingerprint, .. } = self.subject;
         let stage = self
             .context
             .course
@@ -138,6 +144,7 @@ impl Replayer<'_> {
         let width = supervise::grade::drawing_width(self.context).to_string();
         let options = ["--trail", "--replay", token, "--width", &width, "--stories", &stories.display().to_string()];
         let mut options = Vec::from(options.map(str::to_owned));
+        options.extend(["--source".to_owned(), fingerprint.clone()]);
         options.extend(stage.into_iter().flat_map(|stage| ["--stage".to_owned(), format!("{check}={stage}")]));
         options.extend((!self.is_whole).then(|| "--short".to_owned()));
         let job = Job {
@@ -150,14 +157,14 @@ impl Replayer<'_> {
             time: None,
             apart: false,
         };
-        let result = supervise::run(&job, &|_, _, _| {}).checks.remove(0);
+        let mut outcome = supervise::run(&job, &|_, _, _| {});
         let read = |page: &String| {
             let file = Path::new(page).with_extension(trail::ENDING);
             Some((PathBuf::from(page), serde_json::from_slice(&fs::read(file).ok()?).ok()?))
         };
-        match result.page.as_ref().and_then(read) {
-            Some((page, recording)) => Ok(Replayed { page, recording, result }),
-            None => Err(Box::new(result)),
+        match outcome.checks[0].page.as_ref().and_then(read) {
+            Some((page, recording)) => Ok(Replayed { page, recording, result: outcome.checks.remove(0) }),
+            None => Err(Box::new(outcome)),
         }
     }
 }

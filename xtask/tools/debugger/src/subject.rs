@@ -8,14 +8,15 @@ use std::process::{Command, ExitCode};
 
 use report::CheckResult;
 use xtask::build::compile::{self, BuildResult};
-use xtask::build::handover;
 use xtask::build::programs::{BuildLock, Programs};
-use xtask::course::progress::{Progress, Sources};
+use xtask::build::{fresh, handover};
+use xtask::course::progress::Progress;
 use xtask::course::project::Project;
 use xtask::course::route::Route;
 use xtask::course::source::{Source, Unit};
 use xtask::course::syllabus::Followed;
-use xtask::course::{paths, scan, stories, submission, target};
+use xtask::course::target::{self, Wanted};
+use xtask::course::{paths, scan, stories, submission};
 use xtask::supervise::grade::{self, Request};
 use xtask::system::meter::Meter;
 use xtask::{Context, Failure, show};
@@ -44,33 +45,79 @@ pub struct Subject {
     pub check: String,
     /// The token of the failure.
     pub token: String,
+    /// The fingerprint of the code when the command began.
+    pub fingerprint: String,
+    /// The folder of stories that gets its page; `None` if no page is wanted.
+    pub pages: Option<PathBuf>,
+}
+
+impl Code {
+    /// It changes when the code of this exercise or project does.
+    fn fingerprint(&self, context: &Context, id: &str) -> String {
+        match self {
+            Code::Exercise(source) => stories::fingerprint(&source.units(&context.root, &context.course, id)),
+            Code::Project(project) => fresh::fingerprint([project.folder.join("src")], ""),
+        }
+    }
+
+    /// The folder in which the user expects the pages of this code.
+    fn pages(&self, context: &Context, id: &str) -> PathBuf {
+        let of_the_learner = match self {
+            Code::Exercise(source) => stories::folder(context, source, None),
+            Code::Project(_) => stories::folder(context, &Source::Exercises, None),
+        };
+        of_the_learner.unwrap_or_else(|| scratch(context, id).join("pages"))
+    }
 }
 
 impl Subject {
-    /// The failure that a token, an exercise or a check stands for. Without one, it is that of the exercise at hand.
+    /// The failure that a token, an exercise or a check stands for. Without one, it is that of the exercise at hand. If a
+    /// page is wanted, those of earlier versions of the code are removed, even if it has no failure any more.
     ///
     /// # Errors
     /// If there is no such thing, or it has no failure with a token.
-    pub fn find(context: &Context, asked: Option<&str>, source: Source, meter: &Meter) -> Result<Self, Failure> {
+    pub fn find(
+        context: &Context,
+        asked: Option<&str>,
+        source: Source,
+        wants_a_page: bool,
+        meter: &Meter,
+    ) -> Result<Self, Failure> {
         let asked = asked.map_or_else(|| exercise_at_hand(context), |text| Ok(text.trim().to_owned()))?;
-        let project = Project::find(context, &asked);
-        let token = match &project {
-            _ if asked.contains('@') => asked,
-            None => failure_of(context, &paths::name(context, &asked)?, &source, meter)?,
-            Some(Project { name, .. }) => {
+        let is_token = asked.contains('@');
+        let (name, id, code) = match Project::find(context, &asked) {
+            Some(Project { name, .. }) if !is_token => {
                 return Err(Failure::new(format!(
                     "`{name}` is a project, so `debug` needs the token of a failure.\n\nRun `cargo test -p {name}`. A test \
                      that fails prints its token at the end of the line `again:`."
                 )));
             }
+            Some(project) => (asked.clone(), project.name.clone(), Code::Project(project)),
+            None => {
+                let name = if is_token { target_of(&asked)?.to_owned() } else { paths::name(context, &asked)? };
+                let id = only_exercise(context, &name)?;
+                (name, id, Code::Exercise(source.clone()))
+            }
         };
-        let named = target::of_token(&token).ok_or_else(|| target::invalid_token(&token))?;
-        if project.is_none() {
-            target::select(&context.course, &[named.to_owned()])?;
+        let fingerprint = code.fingerprint(context, &id);
+        let pages = wants_a_page.then(|| code.pages(context, &id));
+        if let Some(folder) = &pages {
+            stories::remove_outdated(context, folder, &id, &fingerprint);
         }
-        let (id, check) = named.split_once('/').ok_or_else(|| target::invalid_token(&token))?;
-        let code = project.map_or(Code::Exercise(source), Code::Project);
-        Ok(Subject { code, id: id.to_owned(), check: check.to_owned(), token })
+        let token = if is_token { asked } else { failure_of(context, &name, &source, &fingerprint, meter)? };
+        let (_, check) = target_of(&token)?.split_once('/').ok_or_else(|| target::invalid_token(&token))?;
+        Ok(Subject { code, id, check: check.to_owned(), token, fingerprint, pages })
+    }
+
+    /// Makes sure that everything which was read and compiled since [`find`](Subject::find) is the same code.
+    ///
+    /// # Errors
+    /// If the code has changed meanwhile.
+    pub fn refuse_if_changed(&self, context: &Context) -> Result<(), Failure> {
+        if self.code.fingerprint(context, &self.id) == self.fingerprint {
+            return Ok(());
+        }
+        Err(Failure::new(format!("`{}` has changed while `debug` was running.\n\nRun the command again.", self.id)))
     }
 
     /// The learner's files and folders. A layer of the course's own is none of them.
@@ -99,14 +146,6 @@ impl Subject {
         scan::has_changing_static(&submission::compiled_text(&source.units(&context.root, &context.course, &self.id)))
     }
 
-    /// The folder in which the learner expects the pages of this code, if there is one.
-    pub fn stories(&self, context: &Context) -> Option<PathBuf> {
-        match &self.code {
-            Code::Exercise(source) => stories::folder(context, source, None),
-            Code::Project(_) => stories::folder(context, &Source::Exercises, None),
-        }
-    }
-
     /// Compiles the code, or else this copy of it. Returns the grading program, or rustc's messages.
     ///
     /// # Errors
@@ -128,6 +167,11 @@ impl Subject {
     }
 }
 
+/// The folder for the debugger's own files about an exercise or a project.
+pub fn scratch(context: &Context, id: &str) -> PathBuf {
+    context.scratch().join("debug").join(id)
+}
+
 fn exercise_at_hand(context: &Context) -> Result<String, Failure> {
     let (followed, _) = Followed::or_note(context);
     let (route, _) = Route::load(context, followed.as_ref());
@@ -138,33 +182,41 @@ fn exercise_at_hand(context: &Context) -> Result<String, Failure> {
     })
 }
 
-/// The token of the failure that a check of this target shows. The check is run unless its result is on record.
-fn failure_of(context: &Context, name: &str, source: &Source, meter: &Meter) -> Result<String, Failure> {
+/// The exercise and the check that a token names.
+fn target_of(token: &str) -> Result<&str, Failure> {
+    target::of_token(token).ok_or_else(|| target::invalid_token(token))
+}
+
+/// The id of the exercise that a target names.
+fn only_exercise(context: &Context, name: &str) -> Result<String, Failure> {
     let selection = target::select(&context.course, &[name.to_owned()])?;
-    let wanted = Vec::from_iter(selection.chapters.iter().flat_map(|part| &part.exercises));
-    let [wanted] = wanted[..] else {
-        return Err(Failure::new(format!(
-            "`{name}` is more than one exercise.\n\nName one, or the token of a failure."
-        )));
-    };
-    let id = &wanted.exercise.id;
-    if *source == Source::Exercises {
-        let entry = Progress::load(&context.root).0.entry(id);
-        let fingerprint = Sources::one(&context.root, &context.course, id);
-        let recorded = |name: &String| {
-            let verdict = entry.promises.get(name).filter(|verdict| verdict.source == fingerprint)?;
-            let mut check = CheckResult::new(name, verdict.status, "");
-            check.replay.clone_from(&verdict.replay);
-            Some((check, verdict.promise.clone()))
-        };
-        // The checks after the first stage that fails are not run, so they have no current verdict.
-        let current = Vec::from_iter(wanted.by_stage().iter().map_while(recorded));
-        let mut failures = current.into_iter().filter(|(check, _)| !check.holds());
-        if let (Some((only, _)), None) = (failures.next(), failures.next())
-            && let Some(token) = only.replay
-        {
-            return Ok(token);
-        }
+    match Vec::from_iter(selection.chapters.iter().flat_map(|part| &part.exercises))[..] {
+        [only] => Ok(only.exercise.id.clone()),
+        _ => Err(Failure::new(format!("`{name}` is more than one exercise.\n\nName one, or the token of a failure."))),
+    }
+}
+
+/// The token of the failure that the learner has last seen among these checks, if their code is still the same.
+fn shown_failure(context: &Context, wanted: &Wanted<'_>, fingerprint: &str) -> Option<String> {
+    let verdicts = Progress::load(&context.root).0.entry(&wanted.exercise.id).promises;
+    let mut of_wanted = wanted.checks.iter().filter_map(|name| verdicts.get(*name));
+    of_wanted.find(|verdict| verdict.is_shown && verdict.source == fingerprint)?.replay.clone()
+}
+
+/// The token of the failure that a check of this target shows. The check is run unless that failure is on record.
+fn failure_of(
+    context: &Context,
+    name: &str,
+    source: &Source,
+    fingerprint: &str,
+    meter: &Meter,
+) -> Result<String, Failure> {
+    let selection = target::select(&context.course, &[name.to_owned()])?;
+    let mut wanted = selection.chapters.iter().flat_map(|part| &part.exercises);
+    if *source == Source::Exercises
+        && let Some(token) = wanted.find_map(|wanted| shown_failure(context, wanted, fingerprint))
+    {
+        return Ok(token);
     }
     let width = Some(grade::drawing_width(context));
     let request = Request { stops: true, width, ..Request::new(selection.clone(), source.clone()) };

@@ -6,7 +6,7 @@ use report::trail::CODE_SLOT;
 use report::{CheckStatus, Span, Style, Text, UNDECIDED};
 
 use super::html::escape;
-use super::{Report, Story};
+use super::{Report, Story, stamp};
 use crate::explain::thousands;
 
 /// A file of the book, which has the same look and draws the same timeline.
@@ -20,7 +20,8 @@ const STYLES: &str = concat!(
     of_the_book!("theme.css"),
     of_the_book!("timeline.css"),
     include_str!("picture.css"),
-    include_str!("style.css")
+    include_str!("style.css"),
+    include_str!("stamp.css")
 );
 
 const SCRIPTS: &str = concat!(
@@ -28,6 +29,7 @@ const SCRIPTS: &str = concat!(
     include_str!("tracks.js"),
     include_str!("shapes.js"),
     include_str!("dom.js"),
+    include_str!("stamp.js"),
     include_str!("step.js"),
     include_str!("lanes.js"),
     include_str!("state.js"),
@@ -52,12 +54,14 @@ pub(super) fn page(story: &Story, report: &Report, has_steps: bool, run: &str) -
     let mut out = format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'\">\n\
+         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline' file:\">\n\
          <title>{title}</title>\n<style>\n{STYLES}</style>\n</head>\n<body>\n<main>\n\
+         <div id=\"outdated\" role=\"alert\"></div>\n\
          <section class=\"verdict\" aria-label=\"The verdict\" tabindex=\"0\">\n\
-         <header><p class=\"tag\">{}</p><h1>{title}</h1><div class=\"aside\"><span>{}</span>\n",
+         <header><p class=\"tag\">{}</p><h1>{title}</h1><div class=\"aside\"><span>{}</span>{}\n",
         escape(story.verdict),
-        escape(story.exercise)
+        escape(story.exercise),
+        stamp::SLOT
     );
     let is_panic = story.verdict == CheckStatus::Panicked.as_str();
     let intervals = story.intervals.filter(|text| !text.is_empty());

@@ -9,6 +9,7 @@
 //! - `frame`: the HTML; `story.js`: the overview of the scripts.
 //! - `run`: which steps a page has; `steps`: what each says.
 //! - `held`: the states of a node; `fields`: their fields; `track`: their storage as diffs.
+//! - [`stamp`]: how a page learns that it is out of date.
 //! - `json`: a run as events, for `play` and the book.
 
 mod fields;
@@ -19,6 +20,7 @@ mod json;
 #[cfg(test)]
 mod json_tests;
 mod run;
+pub mod stamp;
 mod steps;
 #[cfg(test)]
 mod tests;

@@ -1,6 +1,7 @@
 //! `cargo xtask debug` as a learner runs it, on our solutions with planted bugs.
 
 mod odd_code;
+mod outdated;
 mod page;
 mod specimens;
 
@@ -12,6 +13,7 @@ use serde_json::Value;
 use testkit::{Ran, Scratch};
 use xtask::Context;
 use xtask::course::specimen;
+use xtask::system::lock::Lock;
 
 /// A clock that ignores the time in a message.
 const DEAF: (&str, &str) = ("self.tick(message.time, ", "self.tick(0, ");
@@ -48,9 +50,7 @@ impl Planted {
 
     /// Debugs the failure of this target, and returns a copy of its page.
     fn page_of(&self, target: &str) -> PathBuf {
-        // The pages of one exercise share a folder.
-        let _alone =
-            xtask::system::lock::Lock::take(&PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("pages.lock"), || {});
+        let _alone = lock_pages();
         let ran = self.debug(target, &[]).exits(0);
         assert!(!ran.stderr.contains("error") && !ran.stderr.contains("probe"), "{}", ran.stderr);
         fs::copy(testkit::root().join(ran.stdout.trim()), self.folder.path("page.html")).unwrap();
@@ -63,6 +63,11 @@ impl Planted {
         let (_, rest) = page.split_once("id=\"code\">").unwrap();
         serde_json::from_str(&rest[..rest.find("</script>").unwrap()]).unwrap()
     }
+}
+
+/// The pages of one exercise share a folder, from which `debug` removes those of other code.
+fn lock_pages() -> Lock {
+    Lock::take(&PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("pages.lock"), || {})
 }
 
 #[test]
@@ -88,6 +93,7 @@ fn a_step_is_printed_with_its_lines_and_values_and_the_file_stays_as_it_is() {
 #[ignore = "push tier: compiles an exercise"]
 fn what_has_no_failure_is_refused_with_advice() {
     let planted = Planted::new("debug-refusals", "lamport_clock", &[]);
+    let _alone = lock_pages();
     planted.debug("lamport_clock", &[]).exits(2).warns("passes, so it has no failure");
     planted.debug("ch02", &[]).exits(2).warns("more than one exercise");
     planted.debug("lamport_clok", &[]).exits(2).warns("lamport_clock");

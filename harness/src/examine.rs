@@ -301,7 +301,8 @@ impl BoundPromise {
                 check_run.difference = Some(tell::nondeterminism::explain(failure, &|| exercise.trace_of(&token)));
             }
         }
-        let whole = matches!(task, CheckTask::Replay(_));
+        // The debugger shows no diagram, and that of a long run takes longer than the rest of its replay.
+        let whole = matches!(task, CheckTask::Replay(_)) && !sim::trail::is_enabled();
         let context = tell::Context { whole, ..exercise.story_context(medium) };
         let schedules = check_run.schedules;
         let note = check_run.note.take();

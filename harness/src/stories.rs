@@ -38,18 +38,21 @@ pub struct Stories {
     pub(crate) stages: BTreeMap<String, String>,
     /// The fingerprint of the code under test; empty if it is not known.
     pub(crate) source: String,
+    /// Whether only the steps of a story are written, beside the path that its page would have. The debugger often needs
+    /// no more, and the other files of a long run take most of the time of its replay.
+    pub(crate) has_only_steps: bool,
 }
 
 impl Stories {
     /// Saves stories in this folder, which is created when it is needed.
     pub fn new(folder: impl Into<PathBuf>) -> Self {
-        let replay_command = REPLAY_COMMAND.to_owned();
         Stories {
             folder: folder.into(),
-            replay_command,
+            replay_command: REPLAY_COMMAND.to_owned(),
             lesson_command: None,
             stages: BTreeMap::new(),
             source: String::new(),
+            has_only_steps: false,
         }
     }
 
@@ -82,30 +85,38 @@ impl Stories {
     pub(crate) fn keep_with_report(&self, check: &str, story: &Story, report: &Report) -> Result<PathBuf, String> {
         let folder = self.folder.join(story.exercise);
         let path = |ending: &str| folder.join(format!("{check}.{ending}"));
-        let page = path("html");
         let is_exported = !story.trace.events.is_empty() && export::is_small_enough(story.trace);
-        let exports: Vec<(&str, String)> =
-            EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
-        let html = page::page_with_report(&Story { exports: &exports, ..*story }, report);
-        let stamp = Stamp { written_ms: now_ms(), source: &self.source };
-        let mut files = vec![(path(Stamp::ENDING), stamp.script())];
-        files.push((path(trail::ENDING), page::recording(story, report).to_json()));
-        if is_exported && report.steps.is_none() {
-            files.push((path("jsonl"), export::json_lines(story.trace)));
-            files.push((path("shiviz.log"), export::shiviz(story.trace)));
-            files.push((path("trace.json"), export::chrome_trace(story.trace)));
-        } else if !is_exported {
+        if !is_exported {
             // The files of an earlier failure would be taken for this one's.
             EXPORTS.iter().for_each(|(ending, _)| drop(fs::remove_file(path(ending))));
         }
-        files.push((page.clone(), stamp.put_on(&html)));
-        let written =
-            fs::create_dir_all(&folder).and_then(|()| files.iter().try_for_each(|(path, text)| write(path, text)));
-        written.map(|()| page).map_err(|error| {
+        let files = self.files(check, story, report, is_exported);
+        let written = fs::create_dir_all(&folder)
+            .and_then(|()| files.iter().try_for_each(|(ending, text)| write(&path(ending), text)));
+        written.map(|()| path("html")).map_err(|error| {
             // Some of them would be of this run, and some of an earlier one.
-            files.iter().for_each(|(path, _)| drop(fs::remove_file(path)));
+            files.iter().for_each(|(ending, _)| drop(fs::remove_file(path(ending))));
             format!("The page of this story could not be kept: {} can't be written ({error}).", folder.display())
         })
+    }
+
+    /// The extensions and the texts of a story's files, in the order in which they are written.
+    fn files(&self, check: &str, story: &Story, report: &Report, is_exported: bool) -> Vec<(&'static str, String)> {
+        let steps = (trail::ENDING, page::recording(story, report).to_json());
+        if self.has_only_steps {
+            return vec![steps];
+        }
+        let stamp = Stamp { written_ms: now_ms(), source: &self.source };
+        let mut files = vec![(Stamp::ENDING, stamp.script()), steps];
+        if is_exported && report.steps.is_none() {
+            files.push(("jsonl", export::json_lines(story.trace)));
+            files.push(("shiviz.log", export::shiviz(story.trace)));
+            files.push(("trace.json", export::chrome_trace(story.trace)));
+        }
+        let exports: Vec<(&str, String)> =
+            EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
+        files.push(("html", stamp.put_on(&page::page_with_report(&Story { exports: &exports, ..*story }, report))));
+        files
     }
 }
 
@@ -189,6 +200,16 @@ mod tests {
         }
         let read = |ending| fs::read_to_string(scratch.0.join(format!("flaky_rpc/a_check.{ending}"))).unwrap();
         assert!(read("html").contains("step 1") && read("jsonl").contains("of the whole run"));
+    }
+
+    #[test]
+    fn the_debugger_can_ask_for_the_steps_alone() {
+        let scratch = Scratch::new("only-steps");
+        let mut trace = Trace::new(["client"]);
+        trace.note(0, Lane(0), Tone::Bad, "gives up");
+        let stories = Stories { has_only_steps: true, ..Stories::new(&scratch.0) };
+        stories.keep("a_check", &story_of(&trace)).expect("the folder can be written");
+        assert_eq!(scratch.names("flaky_rpc"), ["a_check.steps.json"]);
     }
 
     #[test]

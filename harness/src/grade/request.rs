@@ -75,6 +75,7 @@ impl Request {
                 "--verdict-first" => request.reports_verdict_first = true,
                 "--narrate" => sim::narration::enable(),
                 "--trail" => sim::trail::enable(),
+                "--only-steps" => request.stories_mut().has_only_steps = true,
                 report::coverage::HAND_WRITTEN_HASH => request.has_hand_written_hash = true,
                 "--draw" => request.draws = true,
                 "--drawn" => request.options.drawn = true,
@@ -91,11 +92,10 @@ impl Request {
             "--seed" => self.options.seed = value.parse().expect("--seed is a number"),
             "--memory-mib" => memory::limit_mib(value.parse().expect("--memory-mib is a number")),
             "--stories" => self.stories = Some(Stories::new(value)),
-            "--source" => self.stories.as_mut().expect("--source comes after --stories").source = value,
+            "--source" => self.stories_mut().source = value,
             "--stage" => {
                 let (check, stage) = value.split_once('=').expect("--stage is CHECK=STAGE");
-                let stories = self.stories.as_mut().expect("--stage comes after --stories");
-                stories.stages.insert(check.to_owned(), stage.to_owned());
+                self.stories_mut().stages.insert(check.to_owned(), stage.to_owned());
             }
             "--width" => self.width = Some(value.parse().expect("--width is a number")),
             "--figure-as" => self.figure = Some(value),
@@ -119,6 +119,10 @@ impl Request {
             "--replay" => self.replay = Some(Token::from_str(&value).expect("xtask looked at the token")),
             _ => panic!("{flag} is not a flag of the grader"),
         }
+    }
+
+    fn stories_mut(&mut self) -> &mut Stories {
+        self.stories.as_mut().expect("a flag about stories comes after --stories")
     }
 
     pub fn wants(&self, name: &str) -> bool {

@@ -434,6 +434,22 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
 
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
+fn a_page_stays_until_the_code_changes_even_if_that_no_longer_compiles() {
+    let checkout = Checkout::fresh();
+    checkout.write(FLAKY_RPC, impatient(&checkout));
+    let result = checkout.grade();
+    let page = result.checks.iter().find_map(|check| check.page.as_ref()).expect("a check fails");
+    let page = checkout.root.join(page);
+    let holding = result.checks.iter().find(|check| check.holds()).expect("a check holds");
+    checkout.run(&["check", &format!("flaky_rpc/{}", holding.name)]).exits(0);
+    assert!(page.exists());
+    checkout.write(FLAKY_RPC, "fn half_written(");
+    checkout.run(&["check", "flaky_rpc"]).exits(1);
+    assert!(!page.exists());
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn only_a_learners_own_work_leaves_pages_unless_they_are_asked_for() {
     let checkout = Checkout::fresh();
     let folder = temporary("impatient");

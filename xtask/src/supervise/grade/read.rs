@@ -17,7 +17,7 @@ pub(super) struct Entry<'c> {
     pub(super) units: Vec<Unit>,
     /// The exercise's source, or why there is none.
     pub(super) source: Result<String, String>,
-    /// The fingerprint of that code, for the stamps of its stories; `None` if no stories are kept.
+    /// The fingerprint of that code, for the stamps of its stories; `None` if the request keeps none.
     pub(super) fingerprint: Option<String>,
     /// rustc's messages if it does not compile.
     pub(super) compiler: String,

@@ -124,7 +124,10 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
     let stages = entry.wanted.exercise.checks.iter().filter(|_| request.stories.is_some());
     let stages =
         stages.filter_map(|check| Some(["--stage".to_owned(), format!("{}={}", check.name, check.stage.as_ref()?)]));
-    let source = Vec::from_iter(entry.fingerprint.iter().flat_map(|it| ["--source".to_owned(), it.clone()]));
+    let source = match (&request.stories, &entry.fingerprint) {
+        (Some(_), Some(fingerprint)) => vec!["--source".to_owned(), fingerprint.clone()],
+        _ => Vec::new(),
+    };
     let hash = entry.has_hand_written_hash.then(|| HAND_WRITTEN_HASH.to_owned());
     Some(Job {
         program: entry.program.clone()?,

@@ -15,7 +15,6 @@
 use std::fs;
 use std::path::PathBuf;
 
-use xtask::build::programs::Programs;
 use xtask::build::sandbox;
 use xtask::course::source::Source;
 use xtask::course::{checkout, stories};
@@ -94,12 +93,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let folder = subject::scratch(&context, &subject.id);
     fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
     let _alone = Lock::take(&folder.join("lock"), || meter.begin_step("waiting for another `debug`"));
-    let programs = Programs::new(&context);
-    let replayer =
-        Replayer { context: &context, subject: &subject, is_whole: args.whole, programs: &programs, meter: &meter };
+    let replayer = Replayer { context: &context, subject: &subject, is_whole: args.whole, meter: &meter };
     let mut copy = ProbedCopy::of(&context.root, &subject.originals(&context), folder.join("copy"));
-    let mut original = replayer.original(&folder.join("original"))?;
-    let probed = replayer.probed(&mut copy, &original, &folder.join("probed"))?;
+    let (mut original, probed) = replayer.replay(&mut copy, &folder)?;
     meter.clear();
     subject.refuse_if_changed(&context)?;
     if let Some(label) = args.at {

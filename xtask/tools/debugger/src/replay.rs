@@ -1,7 +1,7 @@
 //! Replays a failure as it is, and then with as many probes as its code allows.
 
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, thread};
 
 use report::Reason;
 use report::trail::{self, Recording};
@@ -20,7 +20,7 @@ const MAX_REPAIRS: usize = 4;
 
 /// A failure that was replayed.
 pub struct Replayed {
-    /// Its page.
+    /// Its page, if one was wanted.
     pub page: PathBuf,
     /// Its steps.
     pub recording: Recording,
@@ -35,6 +35,13 @@ pub struct Probed {
     pub note: Option<&'static str>,
 }
 
+/// A copy that was compiled.
+struct Built {
+    map: Map,
+    /// Its grading program, or rustc's messages.
+    program: Result<PathBuf, String>,
+}
+
 /// What is the same in all replays of one command.
 pub struct Replayer<'a> {
     /// The course.
@@ -43,22 +50,41 @@ pub struct Replayer<'a> {
     pub subject: &'a Subject,
     /// Whether the whole run is wanted, even if there is a short one.
     pub is_whole: bool,
-    /// Keeps the grading programs.
-    pub programs: &'a Programs,
     /// Shows the progress.
     pub meter: &'a Meter,
 }
 
 impl Replayer<'_> {
-    /// Replays the learner's own code. Its page goes into `stories`.
+    /// Replays the learner's own code, and then its copy. Their files go into `folder`.
     ///
     /// # Errors
-    /// If the code does not compile, or the run has no page.
-    pub fn original(&self, stories: &Path) -> Result<Replayed, Failure> {
-        let Subject { id, token, .. } = self.subject;
-        let program = self.subject.build(self.context, None, self.programs, self.meter)?;
+    /// If the code does not compile, the run has no page, or the copy can't be written.
+    pub fn replay(&self, copy: &mut ProbedCopy, folder: &Path) -> Result<(Replayed, Probed), Failure> {
+        let id = &self.subject.id;
+        // With `--root`, both programs have the same name.
+        let [of_original, of_copy] = [(); 2].map(|()| Programs::new(self.context));
+        let program = self.subject.build(self.context, None, &of_original, self.meter)?;
         let program = program.map_err(|messages| Failure::new(format!("`{id}` does not compile.\n\n{messages}")))?;
-        self.run(&program, stories).map_err(|outcome| {
+        let original = || self.original(&program, &folder.join("original"));
+        if self.subject.is_isolated(self.context) {
+            let why = "Your code is not shown, because its `static` makes it run in processes of its own. Keep the value in a \
+                       field of your own type instead.";
+            return Ok((original()?, without_code(why)));
+        }
+        let (original, built) = thread::scope(|scope| {
+            let original = scope.spawn(original);
+            let built = self.build(copy, &of_copy);
+            (original.join().expect("a replay does not panic"), built)
+        });
+        let original = original?;
+        let probed = self.probed(copy, built?, &of_copy, &original, &folder.join("probed"))?;
+        Ok((original, probed))
+    }
+
+    /// Replays the learner's own program. Its steps go into `stories`, and so does its page if one is wanted.
+    fn original(&self, program: &Path, stories: &Path) -> Result<Replayed, Failure> {
+        let Subject { id, token, .. } = self.subject;
+        self.run(program, stories, self.subject.pages.is_none()).map_err(|outcome| {
             let result = &outcome.checks[0];
             Failure::new(match (result.status, &result.reason) {
                 (_, Some(Reason::TokenRefused(reason))) => format!("`{token}` can't be replayed: {reason}"),
@@ -79,26 +105,29 @@ impl Replayer<'_> {
         })
     }
 
-    /// Replays the copy, with fewer and fewer probes until it compiles and makes the same run as the `original`.
-    ///
-    /// # Errors
-    /// If the copy can't be written.
-    pub fn probed(&self, copy: &mut ProbedCopy, original: &Replayed, stories: &Path) -> Result<Probed, Failure> {
-        if self.subject.is_isolated(self.context) {
-            return Ok(without_code(
-                "Your code is not shown, because its `static` makes it run in processes of its own. Keep the value in a \
-                 field of your own type instead.",
-            ));
-        }
-        let mut builds = 0;
+    fn build(&self, copy: &ProbedCopy, programs: &Programs) -> Result<Built, Failure> {
+        let map = copy.write()?;
+        // The original has just been compiled, so whatever goes wrong here is the fault of a probe.
+        let program = self.subject.build(self.context, Some(copy), programs, self.meter);
+        Ok(Built { map, program: program.unwrap_or_else(|_| Err(String::new())) })
+    }
+
+    /// Replays the copy that was `built`, and builds it with fewer and fewer probes until it compiles and makes the same
+    /// run as the `original`.
+    fn probed(
+        &self,
+        copy: &mut ProbedCopy,
+        mut built: Built,
+        programs: &Programs,
+        original: &Replayed,
+        stories: &Path,
+    ) -> Result<Probed, Failure> {
+        let mut builds = 1;
         let mut note = None;
         loop {
-            let map = copy.write()?;
-            builds += 1;
-            // The original has just been compiled, so whatever goes wrong here is the fault of a probe.
-            let built = self.subject.build(self.context, Some(copy), self.programs, self.meter);
-            match built.unwrap_or_else(|_| Err(String::new())) {
-                Ok(program) => match self.run(&program, stories) {
+            let Built { map, program } = built;
+            match program {
+                Ok(program) => match self.run(&program, stories, true) {
                     Ok(again) if again.is_like(original) => {
                         return Ok(Probed {
                             note: note.or_else(|| what_is_missing(copy, &map)),
@@ -129,11 +158,13 @@ impl Replayer<'_> {
                     }
                 }
             }
+            built = self.build(copy, programs)?;
+            builds += 1;
         }
     }
 
     /// The error has a result without a page.
-    fn run(&self, program: &Path, stories: &Path) -> Result<Replayed, Box<Outcome>> {
+    fn run(&self, program: &Path, stories: &Path, only_steps: bool) -> Result<Replayed, Box<Outcome>> {
         self.meter.begin_step("replaying the failure");
         let Subject { id, check, token, fingerprint, .. } = self.subject;
         let stage = self
@@ -147,6 +178,7 @@ impl Replayer<'_> {
         options.extend(["--source".to_owned(), fingerprint.clone()]);
         options.extend(stage.into_iter().flat_map(|stage| ["--stage".to_owned(), format!("{check}={stage}")]));
         options.extend((!self.is_whole).then(|| "--short".to_owned()));
+        options.extend(only_steps.then(|| "--only-steps".to_owned()));
         let job = Job {
             program: program.to_owned(),
             exercise: id.clone(),

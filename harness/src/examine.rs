@@ -313,6 +313,9 @@ impl BoundPromise {
             if medium.stories.is_some() || medium.width.is_some() {
                 let source = check_run.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
                 let is_plain = source.inspect(exercise, &mut check_run.finding, wants_plain_values, on_progress);
+                if medium.stories.is_some() {
+                    source.follow_trail(exercise, &mut check_run.finding, on_progress);
+                }
                 if medium.width.is_some() {
                     let find = || exercise.other_breach(source.name, &check_run.finding);
                     check_run.other_breach = plain_values::with(is_plain, find);
@@ -343,11 +346,23 @@ impl BoundPromise {
         }
     }
 
-    /// Plays a failure of async code or of plain functions once more, and records its [probes](sim::trail).
-    fn follow_trail(&self, exercise: &Exercise, token: &Token, finding: &mut Finding) {
-        let (Finding::Broken(_, failure) | Finding::Panicked(_, failure)) = finding else { return };
-        let replay = || inspect::redirected(|_| {}, || self.replay(exercise, token, &mut |_| {}));
-        let (again, rest) = sim::trail::during(crate::virtual_time::record::moment, replay);
+    /// Plays a failure of async code or of plain functions once more, and records its calls, its prints and its
+    /// [probes](sim::trail).
+    fn follow_trail(&self, exercise: &Exercise, finding: &mut Finding, on_progress: &mut dyn FnMut(RunProgress)) {
+        let (call, failure) = match finding {
+            Finding::Broken(violation, failure) => (violation.call, failure),
+            Finding::Panicked(_, failure) => (None, failure),
+            _ => return,
+        };
+        if failure.trace.inspection.nodes > 0 || failure.trace.events.len() > stories::MAX_EVENTS || remote::is_remote()
+        {
+            return;
+        }
+        let schedule = failure.schedule.clone();
+        let token = Token { exercise: exercise.id.to_owned(), check: self.name.to_owned(), schedule };
+        let mut drawing = |_| on_progress(RunProgress::Drawing);
+        let replay = || inspect::redirected(|_| {}, || self.replay(exercise, &token, &mut drawing));
+        let (again, rest) = sim::trail::during(crate::virtual_time::record::CLOCK, call, replay);
         if let Ok(Finding::Broken(_, again) | Finding::Panicked(_, again)) = again
             && again.trace.fingerprint() == failure.trace.fingerprint()
         {
@@ -381,9 +396,6 @@ impl BoundPromise {
         let schedule = failure.schedule.clone();
         let token = Token { exercise: exercise.id.to_owned(), check, schedule };
         if failure.trace.inspection.nodes == 0 {
-            if sim::trail::is_enabled() {
-                self.follow_trail(exercise, &token, finding);
-            }
             return false;
         }
         let is_plain = wants_plain_values && self.try_plain_values(&token, finding, on_progress);

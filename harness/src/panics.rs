@@ -198,7 +198,9 @@ fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
     if sim::inspect::is_describing() {
         return;
     }
-    with_recorded(|recorded| recorded.push(Panic::of(info)));
+    let panic = Panic::of(info);
+    sim::inspect::record_panic(&panic);
+    with_recorded(|recorded| recorded.push(panic.clone()));
     time_panic();
     if WATCHED.get() {
         return;

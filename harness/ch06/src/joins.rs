@@ -12,7 +12,7 @@ use harness::NodeId;
 use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 use serde::{Deserialize, Serialize};
-use sim::narration::call;
+use sim::narration::{call, name_last_call};
 
 /// The greatest number of replicas in a script. Each has its own copy.
 pub const REPLICAS: usize = 5;
@@ -181,7 +181,7 @@ pub struct Outcome<V> {
 }
 
 /// An equation that must hold for copies a, b and c.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum LawOfJoins {
     Commutative,
     Associative,
@@ -223,11 +223,20 @@ impl LawOfJoins {
     }
 }
 
+/// A call that a violation can name.
+#[derive(Hash)]
+pub enum NamedCall {
+    /// The one that reads this replica's copy after the script.
+    ValueOf(usize),
+    /// The last of the joins that test this law.
+    LastJoinOf(LawOfJoins),
+}
+
 /// Plays a script with a learner's type.
 pub type Play<C, V> = fn(&StepList<C>) -> Outcome<V>;
 
 /// Plays a script with copies of `T`.
-pub fn play<T: Clone + fmt::Debug + Default + PartialEq, C, V>(
+pub fn play<T: Clone + fmt::Debug + Default + PartialEq, C, V: fmt::Debug>(
     script: &StepList<C>,
     change: impl Fn(&mut T, NodeId, &C),
     join: impl Fn(&mut T, &T),
@@ -256,11 +265,15 @@ pub fn play<T: Clone + fmt::Debug + Default + PartialEq, C, V>(
     };
     let [a, b, c, ..] = &copies[..] else { unreachable!("there are at least three replicas") };
     let ab = joined(a, b);
+    let named = |law, one, other| {
+        name_last_call(&NamedCall::LastJoinOf(law));
+        (law, one, other)
+    };
     let sides = [
-        (LawOfJoins::Commutative, ab.clone(), joined(b, a)),
-        (LawOfJoins::Associative, joined(&ab, c), joined(a, &joined(b, c))),
-        (LawOfJoins::Idempotent, joined(a, a), a.clone()),
-        (LawOfJoins::Absorbing, joined(&ab, b), ab.clone()),
+        named(LawOfJoins::Commutative, ab.clone(), joined(b, a)),
+        named(LawOfJoins::Associative, joined(&ab, c), joined(a, &joined(b, c))),
+        named(LawOfJoins::Idempotent, joined(a, a), a.clone()),
+        named(LawOfJoins::Absorbing, joined(&ab, b), ab.clone()),
     ];
     let law = |(law, one, other): &(LawOfJoins, T, T)| (*law, one == other, [value(one), value(other)]);
     // Uses `==`, as the laws do: `!=` is a separate method, and may disagree.
@@ -270,7 +283,12 @@ pub fn play<T: Clone + fmt::Debug + Default + PartialEq, C, V>(
     let unequal = broken.map(|((_, one, other), _)| [one, other].map(debug_text));
     let operands = broken.map_or(0, |((law, ..), _)| law.operands());
     let operands = copies[..operands].iter().map(debug_text).collect();
-    Outcome { values: copies.iter().map(&value).collect(), laws, unequal, operands, apart: !are_equal }
+    let final_value = |(replica, copy)| {
+        let value = value(copy);
+        name_last_call(&NamedCall::ValueOf(replica));
+        value
+    };
+    Outcome { values: copies.iter().enumerate().map(final_value).collect(), laws, unequal, operands, apart: !are_equal }
 }
 
 /// The beginning of a copy's `Debug` text.
@@ -319,7 +337,8 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
         law.description(),
         "two results that are equal (`==`) and have the same value",
         actual,
-    ))
+    )
+    .at_call(&NamedCall::LastJoinOf(law)))
 }
 
 #[cfg(test)]

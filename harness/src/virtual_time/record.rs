@@ -85,13 +85,22 @@ pub(crate) fn peek_at_current_trace(look: impl FnOnce(&Trace)) {
     }
 }
 
-/// When the async code on this thread is running, and in which task.
-pub(crate) fn moment() -> Option<sim::trail::Moment> {
-    use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+/// The clock of the async code on this thread, for its [probes](sim::trail).
+pub(crate) const CLOCK: sim::trail::Clock = sim::trail::Clock { moment, origin };
+
+fn current_run() -> Option<AsyncRun> {
     tokio::runtime::Handle::try_current().ok()?;
-    let shared = CURRENT.lock().ok()?.upgrade()?;
-    let task = BuildHasherDefault::<DefaultHasher>::default().hash_one(tokio::task::try_id());
-    Some((AsyncRun { shared }.now_ms(), task))
+    Some(AsyncRun { shared: CURRENT.lock().ok()?.upgrade()? })
+}
+
+fn moment() -> Option<sim::trail::Moment> {
+    use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+    let now_ms = current_run()?.now_ms();
+    Some((now_ms, BuildHasherDefault::<DefaultHasher>::default().hash_one(tokio::task::try_id())))
+}
+
+fn origin() -> Option<String> {
+    Some(format!("{:?}", current_run()?.shared.origin))
 }
 
 impl AsyncRun {

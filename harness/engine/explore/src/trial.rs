@@ -9,6 +9,7 @@ use std::sync::Arc;
 use report::token::Lowered;
 use report::{Panic, Text};
 use sim::crash_point::CrashPoint;
+use sim::trail::CallName;
 use sim::{EventId, Lane, NodeId, Seed, Trace};
 
 /// The test of one promise.
@@ -194,6 +195,8 @@ pub struct Violation {
     pub actual: String,
     /// The event at which the promise broke, if there is one.
     pub focus: Option<EventId>,
+    /// The call of a plain function that shows the violation, if there is one.
+    pub call: Option<CallName>,
     /// Earlier events that are needed to understand the violation: the answer that this answer contradicts, or the
     /// write that was lost.
     pub because: Box<[EventId]>,
@@ -313,6 +316,18 @@ impl Violation {
     pub fn at(mut self, event: EventId) -> Self {
         self.focus = Some(event);
         self
+    }
+
+    /// Marks the call that was [named](sim::narration::name_last_call) by these facts as the one that shows the violation.
+    pub fn at_call(self, facts: &impl Hash) -> Self {
+        Violation { call: Some(CallName::of(facts)), ..self }
+    }
+
+    /// Marks the call that the rule has made last as the one that shows the violation.
+    pub fn at_last_call(self) -> Self {
+        const FACTS: &str = "the last call";
+        sim::narration::name_last_call(&FACTS);
+        self.at_call(&FACTS)
     }
 
     /// Shows the violation at the end of the run: something should have happened on this lane, and did not.

@@ -10,8 +10,10 @@ use std::collections::VecDeque;
 
 use explore::Violation;
 use harness::processes::violation_of_stop;
+use report::trail::Side;
 use sim::disk::{Disk, Keep};
 use sim::host::{Effect, Handle, RawHost, TimerId};
+use sim::inspect::CrashPlace;
 use sim::trace::{EventId, Lane, Life, MessageId, Tone, Trace};
 use sim::{NodeId, Stop};
 
@@ -378,9 +380,22 @@ impl<'a> Replayer<'a> {
         if let Some(before) = timers {
             self.record_timers(node, &before, crash_point.is_some());
         }
+        if let Some(crash_point) = crash_point {
+            self.place_crash(node, crash_point.after.into(), &effects);
+        }
+        self.record.trace.end_effects();
         self.finish_handler(node, crash_point, disk, effects)?;
         // A crash ends the node's work before it reaches the limit.
         stop.filter(|_| crash_point.is_none()).map_or(Ok(()), |stop| Err(self.end_with_stop(node, stop)))
+    }
+
+    /// Records that a crash comes after so many of a handler's effects.
+    fn place_crash(&mut self, node: u8, done: usize, effects: &[Effect]) {
+        let side = if done == 0 { Side::Before } else { Side::After };
+        if let [effect, later @ ..] = &effects[done.min(effects.len()).saturating_sub(1)..] {
+            let node = NodeId::new(node.into());
+            self.record.trace.place_crash(CrashPlace { node, at_us: self.now_us, effect, side, later });
+        }
     }
 
     /// Ends a run that the simulator would stop, with the same violation.

@@ -3,9 +3,13 @@
 //! Describing every call would slow each check down. So a check that has hung is started again with narration
 //! [enabled](enable), and another thread reads the [`current_call`] when it hangs again.
 
+use std::fmt::Debug;
+use std::hash::Hash;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Mutex, PoisonError};
+
+use crate::trail::{self, CallName};
 
 static IS_ENABLED: AtomicBool = AtomicBool::new(false);
 static CALL: Slot<String> = Slot::new();
@@ -23,12 +27,21 @@ pub fn is_enabled() -> bool {
 
 /// Makes a call into the code under test. `describe` gives it as source code: `replicas("a", 5)`.
 #[inline]
-pub fn call<T>(describe: impl FnOnce() -> String, call: impl FnOnce() -> T) -> T {
-    if crate::trail::is_on() {
-        return crate::trail::call(describe(), call);
+pub fn call<T: Debug>(describe: impl FnOnce() -> String, call: impl FnOnce() -> T) -> T {
+    if trail::is_on() {
+        return trail::call(&describe(), call);
     }
     let _told = CALL.tell(describe);
     call()
+}
+
+/// Names the [`call`] that was made last by some facts about it. A violation that has the same facts is about that call,
+/// so its page opens there. Of several calls with one name, the last is meant.
+#[inline]
+pub fn name_last_call(facts: &impl Hash) {
+    if trail::is_on() {
+        trail::name_last_call(CallName::of(facts));
+    }
 }
 
 /// For a call that consumes its arguments: it is the current one until the result is dropped.

@@ -20,5 +20,5 @@ pub type Rule<V> = fn(&dyn OrderSchema, &V, &mut Evidence) -> Verdict;
 /// Creates the code under test once, and applies the rule to each value of the batch.
 pub fn for_each<V>((make, rule): &(Make, Rule<V>), batch: &Batch<V>, evidence: &mut Evidence) -> Verdict {
     let schema = make();
-    batch.0.iter().try_for_each(|value| rule(&*schema, value, evidence))
+    batch.0.iter().try_for_each(|value| rule(&*schema, value, evidence)).map_err(explore::Violation::at_last_call)
 }

@@ -15,7 +15,7 @@ use render::explain::plural;
 use super::evidence::{BAD, CLEAN, FRAMED, RECEIVED};
 use super::titles;
 use crate::wire_format::contract::{FrameError, MAX_PAYLOAD_BYTES, SLACK_BYTES};
-use crate::wire_format::world::end::{End, MeasureMemory, NewCodec, Next, broken_by, ended_with_none};
+use crate::wire_format::world::end::{End, MeasureMemory, NewCodec, Next, NextCall, broken_by, ended_with_none};
 use crate::wire_format::world::schema::SEQUENCE_TAG;
 use crate::wire_format::world::stream::{Frame, Stream};
 use crate::wire_format::world::values::{Expected, Value};
@@ -90,12 +90,14 @@ fn receive(make: &NewCodec, stream: &Stream) -> Received {
     let mut outputs = Vec::new();
     let mut arrived = 0;
     let mut verdict = Ok(());
-    for ((piece, calls), results) in pieces.iter().zip(&calls).zip(results_by_piece) {
+    for (index, ((piece, calls), results)) in pieces.iter().zip(&calls).zip(results_by_piece).enumerate() {
         arrived += piece.len();
         // A `None` is checked too, because it is wrong if a complete frame was waiting.
         let final_none = ended_with_none(&results, *calls).then_some(None);
         for (nth, actual) in results.iter().map(Some).chain(final_none).enumerate() {
-            verdict = verdict.and_then(|()| compare(actual, outputs.len() + nth, &decoded, stream, arrived));
+            let at_this_call = |violation: Violation| violation.at_call(&NextCall { piece: index, nth });
+            let judge = |()| compare(actual, outputs.len() + nth, &decoded, stream, arrived).map_err(at_this_call);
+            verdict = verdict.and_then(judge);
         }
         outputs.extend(results);
     }

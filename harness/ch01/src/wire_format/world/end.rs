@@ -5,6 +5,7 @@
 //! one request per stream, not two per byte.
 
 use harness::memory;
+use sim::narration;
 
 use crate::wire_format::contract::{DecodeError, FrameError, Reading, WireFormat};
 
@@ -66,9 +67,9 @@ impl<C: WireFormat> End for C {
     fn receive(&mut self, pieces: &[&[u8]], calls: &[usize], max_results: usize) -> Vec<Vec<Next>> {
         let mut out = Vec::new();
         let mut count = 0;
-        for (piece, calls) in pieces.iter().zip(calls) {
+        for (index, (piece, calls)) in pieces.iter().zip(calls).enumerate() {
             WireFormat::push(self, piece);
-            let results = drain(self, *calls);
+            let results = drain(self, index, *calls);
             count += results.len();
             let over = count > max_results || broken_by(&results).is_some();
             out.push(results);
@@ -95,11 +96,21 @@ pub fn ended_with_none(results: &[Next], calls: usize) -> bool {
     results.len() < calls && broken_by(results).is_none()
 }
 
-/// Calls `next` until it returns `None` or a final error, but at most `max_results` times.
-fn drain(codec: &mut impl WireFormat, max_results: usize) -> Vec<Next> {
+/// The call of `next` that a violation names: the `nth` after the piece with this index, both counted from 0.
+#[derive(Hash)]
+pub struct NextCall {
+    pub piece: usize,
+    pub nth: usize,
+}
+
+/// Calls `next` until it returns `None` or a final error, but at most `max_results` times. `piece` is the index
+/// of the piece that was pushed last.
+fn drain(codec: &mut impl WireFormat, piece: usize, max_results: usize) -> Vec<Next> {
     let mut out = Vec::new();
     while out.len() < max_results && broken_by(&out).is_none() {
-        match codec.next().transpose() {
+        let next = codec.next();
+        narration::name_last_call(&NextCall { piece, nth: out.len() });
+        match next.transpose() {
             Some(next) => out.push(next),
             None => break,
         }
@@ -131,9 +142,9 @@ pub fn hold<C: WireFormat>(pieces: &[&[u8]], calls: &[usize], max_results: usize
     let before_bytes = memory::in_use_bytes();
     let mut codec = C::new();
     let mut received = 0;
-    for (piece, calls) in pieces.iter().zip(calls) {
+    for (index, (piece, calls)) in pieces.iter().zip(calls).enumerate() {
         codec.push(piece);
-        let results = drain(&mut codec, *calls);
+        let results = drain(&mut codec, index, *calls);
         received += results.iter().filter(|next| next.is_ok()).count();
         let idle = ended_with_none(&results, *calls);
         drop(results);

@@ -6,7 +6,7 @@
 use explore::{Evidence, Verdict, Violation};
 
 use crate::counters::world::{By, Play, StepList};
-use crate::joins::{Step, keeps_the_laws, name};
+use crate::joins::{NamedCall, Step, keeps_the_laws, name};
 
 /// The name of the promise about the value of a counter that also counts down.
 pub const UP_AND_DOWN: &str = "a_counter_counts_what_it_knows_up_and_down";
@@ -81,7 +81,8 @@ pub fn counts_what_it_knows(play: &Play, script: &StepList, evidence: &mut Evide
                 format!("{}'s counter has the value {} instead of {expected}", name(replica), outcome.values[replica]),
                 format!("{expected}, the sum of the changes that it knows of ({listed})"),
                 outcome.values[replica].to_string(),
-            ));
+            )
+            .at_call(&NamedCall::ValueOf(replica)));
         }
     }
     Ok(())

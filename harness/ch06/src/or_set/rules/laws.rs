@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use explore::{Evidence, Verdict, Violation};
 
-use crate::joins::{Knowledge, Step, keeps_the_laws, name};
+use crate::joins::{Knowledge, NamedCall, Step, keeps_the_laws, name};
 use crate::or_set::world::{Change, Elements, Play, StepList};
 
 // The names of the promises.
@@ -103,6 +103,7 @@ fn check_each_element(
                     format!("{element:?} is missing from {node}'s replica")
                 };
                 Violation::of(title, happened, expected, Elements(elements.clone()).to_string())
+                    .at_call(&NamedCall::ValueOf(replica))
             })?;
         }
     }

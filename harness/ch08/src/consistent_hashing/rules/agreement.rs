@@ -8,7 +8,7 @@ use explore::{Evidence, Verdict, Violation};
 use super::evidence::PLACED;
 use super::lists::check_replicas;
 use crate::consistent_hashing::contract::Member;
-use crate::consistent_hashing::world::{Load, Make, members_in_words};
+use crate::consistent_hashing::world::{Answered, Load, Make, members_in_words};
 use crate::consistent_hashing::{SAME_OWNER, SAME_PLACEMENT};
 
 /// Every key has one owner, and each instance names the same. Instances with the same joins are compared first, so that
@@ -25,10 +25,12 @@ pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdic
     }
     let mut backwards = make();
     load.fleet.0.iter().rev().for_each(|(member, weight)| backwards.join(Member(*member), *weight));
-    for ((key, owner), other) in load.keys.labels().zip(&owners).zip(&backwards.replicas(load.keys, 1)) {
-        check_replicas(owner, &load.fleet, &key, 1)?;
+    for (nth, (owner, other)) in owners.iter().zip(&backwards.replicas(load.keys, 1)).enumerate() {
+        check_replicas(owner, &load.fleet, load.keys, nth, 1)?;
         evidence.count_many(PLACED, owner.len() as u64);
         if owner != other {
+            let answered = Answered::Replicas { nth, count: 1, members: other };
+            let key = load.keys.label(nth);
             let owner = members_in_words(owner);
             let other = members_in_words(other);
             return Err(Violation::of(
@@ -36,7 +38,8 @@ pub fn owners_agree(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdic
                 format!("the owner of key {key} changes if the members join in the opposite order"),
                 "the same owner, whatever order the members join in",
                 format!("{owner} in one instance, and {other} in the other"),
-            ));
+            )
+            .at_call(&answered));
         }
     }
     Ok(())

@@ -15,7 +15,7 @@ use render::explain::plural;
 use super::ONE_MEMBER_EACH;
 use super::evidence::{ELSEWHERE, FULL};
 use crate::consistent_hashing::contract::{Member, bound};
-use crate::consistent_hashing::world::{Extra, Instance, Load, Make, Step, members_in_words, steps_in_words};
+use crate::consistent_hashing::world::{Answered, Extra, Instance, Load, Make, Step, members_in_words, steps_in_words};
 use crate::consistent_hashing::{ONLY_OVERFLOW, WITHIN_BOUND};
 
 /// How many keys of a load the later rounds choose from. It is above the greatest total weight, 320, so the pool has
@@ -38,6 +38,12 @@ struct Round<'a> {
 }
 
 impl<'a> Round<'a> {
+    /// Lets a violation name this call.
+    fn blame(&self, verdict: Verdict) -> Verdict {
+        let answered = Answered::Assign { chosen: self.chosen, slack_percent: self.slack, members: &self.assigned };
+        verdict.map_err(|violation| violation.at_call(&answered))
+    }
+
     fn assign(placement: &dyn Instance, load: &'a Load, chosen: &'a [usize], slack: u32) -> Self {
         let assigned = placement.assign_chosen(load.keys, chosen, slack);
         let mut loads = BTreeMap::new();
@@ -222,8 +228,8 @@ fn rounds_between_changes(
 pub fn is_kept(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict {
     let mut placement = load.fleet.placement(*make);
     let lists = placement.replicas(load.keys.at_most(POOL), load.fleet.size());
-    rounds(&*placement, load, &lists, |round| check_bounds(round, evidence))?;
-    rounds_between_changes(&mut *placement, load, &lists, |round, _| check_bounds(round, evidence))
+    rounds(&*placement, load, &lists, |round| round.blame(check_bounds(round, evidence)))?;
+    rounds_between_changes(&mut *placement, load, &lists, |round, _| round.blame(check_bounds(round, evidence)))
 }
 
 fn check_bounds(round: &Round, evidence: &mut Evidence) -> Verdict {
@@ -265,8 +271,10 @@ fn check_bounds(round: &Round, evidence: &mut Evidence) -> Verdict {
 pub fn moves_only_overflow(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict {
     let mut placement = load.fleet.placement(*make);
     let lists = placement.replicas(load.keys, load.fleet.size());
-    rounds(&*placement, load, &lists, |round| check_overflow(round, &lists, evidence))?;
-    rounds_between_changes(&mut *placement, load, &lists, |round, lists| check_overflow(round, lists, evidence))
+    rounds(&*placement, load, &lists, |round| round.blame(check_overflow(round, &lists, evidence)))?;
+    rounds_between_changes(&mut *placement, load, &lists, |round, lists| {
+        round.blame(check_overflow(round, lists, evidence))
+    })
 }
 
 fn check_overflow(round: &Round, lists: &[Vec<Member>], evidence: &mut Evidence) -> Verdict {

@@ -18,7 +18,7 @@ use super::NO_TRACE;
 use super::evidence::PLACED;
 use crate::consistent_hashing::contract::Member;
 use crate::consistent_hashing::world::{
-    Fleet, History, Instance, Keys, Make, Names, PROLOGUE, Step, members_in_words, steps_in_words,
+    Answered, Fleet, History, Instance, Keys, Make, Names, PROLOGUE, Step, members_in_words, steps_in_words,
 };
 
 /// The total weight of the fleets that are built anew for one history, apart from its last fleet and the first with a
@@ -266,6 +266,11 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
     let Answer { steps_done, query: Query { kind, keys, chosen }, lists } = answer;
     let Some(nth) = (0..chosen.len()).find(|nth| lists.get(*nth) != expected.get(*nth)) else { return Ok(()) };
     let [old, new] = [lists, expected].map(|lists| lists.get(nth).map_or(&[][..], Vec::as_slice));
+    let assigned = lists.concat();
+    let answered = match *kind {
+        Kind::Replicas(count) => Answered::Replicas { nth: chosen[nth], count, members: old },
+        Kind::Assign(slack_percent) => Answered::Assign { chosen, slack_percent, members: &assigned },
+    };
     let same = old.iter().zip(new).take_while(|(old, new)| old == new).count();
     // Nobody finds the difference between two long lists by eye.
     let [old, new] = [old, new].map(|list| match list.get(same) {
@@ -290,5 +295,6 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
         ),
         "the same fleet gives the same result, whatever the earlier joins, leaves and queries were",
         format!("different results when asked {asked} in {fleet}; the last steps were: {late}"),
-    ))
+    )
+    .at_call(&answered))
 }

@@ -11,7 +11,7 @@ use render::explain::plural;
 use super::evidence::{PLACED, SPREAD};
 use super::{ENOUGH_REPLICAS, ONE_MEMBER_EACH, ONLY_MEMBERS};
 use crate::consistent_hashing::contract::Member;
-use crate::consistent_hashing::world::{Fleet, Keys, Load, Make, members_in_words};
+use crate::consistent_hashing::world::{Answered, Fleet, Keys, Load, Make, members_in_words};
 use crate::consistent_hashing::{FEW_MEMBERS, REPLICAS_APART, SAME_BEGINNING};
 
 /// Pairs of keys and a number of replicas: the test case's own number for all keys, and every other number for a few
@@ -27,21 +27,22 @@ fn queries(load: &Load) -> impl Iterator<Item = (Keys, usize)> {
 pub fn are_apart(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict {
     let placement = load.fleet.placement(*make);
     for (keys, count) in queries(load) {
-        for (key, holders) in keys.labels().zip(placement.replicas(keys, count)) {
-            check_replicas(&holders, &load.fleet, &key, count)?;
+        for (nth, holders) in placement.replicas(keys, count).into_iter().enumerate() {
+            check_replicas(&holders, &load.fleet, keys, nth, count)?;
             evidence.count_many(SPREAD, u64::from(holders.len() > 1));
         }
     }
     Ok(())
 }
 
-/// Checks that there is the right number of replicas, on different members of the fleet.
-pub(super) fn check_replicas(holders: &[Member], fleet: &Fleet, key: &str, count: usize) -> Verdict {
+/// Checks that there is the right number of replicas, on different members of the fleet, for the `nth` of the keys.
+pub(super) fn check_replicas(holders: &[Member], fleet: &Fleet, keys: Keys, nth: usize, count: usize) -> Verdict {
     let different: BTreeSet<_> = holders.iter().copied().filter(|member| fleet.weight(*member) > 0).collect();
     let wanted = count.min(fleet.size());
     if holders.len() == wanted && different.len() == wanted {
         return Ok(());
     }
+    let key = keys.label(nth);
     let replicas = plural(count as u64, "replica");
     let wrong_length_title = if count > fleet.size() { FEW_MEMBERS } else { ENOUGH_REPLICAS };
     let (title, returned) = match holders.len() {
@@ -65,7 +66,8 @@ pub(super) fn check_replicas(holders: &[Member], fleet: &Fleet, key: &str, count
         format!("when asked for {replicas} of key {key}, your code returned {returned}"),
         format!("{} of the fleet", plural(wanted as u64, "different member")),
         actual,
-    ))
+    )
+    .at_call(&Answered::Replicas { nth, count, members: holders }))
 }
 
 /// A shorter list is the beginning of the full one.
@@ -76,22 +78,25 @@ pub fn begin_alike(make: &Make, load: &Load, evidence: &mut Evidence) -> Verdict
     let lists = placement.replicas(keys, load.fleet.size());
     let short = (1..load.fleet.size().min(4)).map(|count| (keys, count));
     for (keys, count) in short.chain(queries(load).skip(1)) {
-        for ((key, all), some) in keys.labels().zip(&lists).zip(&placement.replicas(keys, count)) {
+        for (nth, (all, some)) in lists.iter().zip(&placement.replicas(keys, count)).enumerate() {
             if some.len() > all.len() {
                 // Code that pads its lists would run out of memory at the greatest numbers.
                 return Ok(());
             }
+            let answered = Answered::Replicas { nth, count, members: some };
             let count = count.min(all.len());
             evidence.count_many(SPREAD, u64::from(some.len() == count && count > 1));
             // A list of the wrong length is reported by `are_apart`.
             if some.len() == count && *some != all[..count] {
+                let key = keys.label(nth);
                 let replicas = plural(count as u64, "replica");
                 return Err(Violation::of(
                     SAME_BEGINNING,
                     format!("the list for {replicas} of key {key} is not a prefix of its full list of replicas"),
                     format!("{}, because the full list is {}", members_in_words(&all[..count]), members_in_words(all)),
                     members_in_words(some),
-                ));
+                )
+                .at_call(&answered));
             }
         }
     }
@@ -113,5 +118,6 @@ pub fn few_are_enough(make: &Make, load: &Load, evidence: &mut Evidence) -> Verd
         format!("`assign` returned a list of the wrong length for {keys} in {}", load.fleet),
         plural(wanted as u64, "member"),
         plural(assigned.len() as u64, "member"),
-    ))
+    )
+    .at_last_call())
 }

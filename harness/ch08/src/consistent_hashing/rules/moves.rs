@@ -10,7 +10,7 @@ use explore::{Evidence, Verdict, Violation};
 use super::evidence::{MOVED, PLACED};
 use super::{DIRECTION, NO_CHANGE, ONLY_MEMBERS};
 use crate::consistent_hashing::contract::Member;
-use crate::consistent_hashing::world::{Change, Fleet, Make, Step, members_in_words};
+use crate::consistent_hashing::world::{Answered, Change, Fleet, Make, Step, members_in_words};
 use crate::consistent_hashing::{JOIN, LEAVE, NEW_WEIGHT};
 
 /// Every step moves only what it may. A list of replicas begins with the shorter lists, so these are judged too.
@@ -28,16 +28,19 @@ pub fn few_move(make: &Make, change: &Change, evidence: &mut Evidence) -> Verdic
         let is_well_formed = |list: &[Member], fleet: &Fleet| {
             list.len() >= change.replicas.min(fleet.size()) && BTreeSet::from_iter(list).len() == list.len()
         };
-        let both = change.keys.labels().zip(before.iter().zip(&after));
+        let both = before.iter().zip(&after).enumerate();
         let checked: Vec<_> =
             both.filter(|(_, (before, after))| is_well_formed(before, &old) && is_well_formed(after, &fleet)).collect();
         evidence.count_many(PLACED, checked.len() as u64);
         evidence.count_many(MOVED, checked.iter().filter(|(_, (before, after))| before != after).count() as u64);
-        let mut wrong = checked.iter().filter_map(|(key, (before, after))| {
+        let mut wrong = checked.iter().filter_map(|(nth, (before, after))| {
             let count = first_wrong(*step, &old, before, after)? + 1;
-            Some((key, [before, after].map(|list| &list[..list.len().min(count)])))
+            Some((*nth, [before, after].map(|list| &list[..list.len().min(count)])))
         });
-        if let Some((key, [before, after])) = wrong.next() {
+        if let Some((nth, lists)) = wrong.next() {
+            let answered = Answered::Replicas { nth, count: count(&fleet), members: &after[nth] };
+            let key = change.keys.label(nth);
+            let [before, after] = lists;
             let many = 1 + wrong.count();
             let all = checked.len();
             let has_moved = before != after;
@@ -51,7 +54,8 @@ pub fn few_move(make: &Make, change: &Change, evidence: &mut Evidence) -> Verdic
                 format!("{many} of {all} keys {what}"),
                 describe_allowed_moves(*step, &old),
                 format!("for example, key {key} {example}"),
-            ));
+            )
+            .at_call(&answered));
         }
         before = after;
     }

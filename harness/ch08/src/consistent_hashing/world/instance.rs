@@ -14,6 +14,15 @@ use crate::consistent_hashing::contract::{Member, Placement};
 /// Makes a placement without members.
 pub type Make = fn() -> Box<dyn Instance>;
 
+/// A call with its result, by which a violation names it. A key is given by its position among the keys of the test case.
+#[derive(Hash)]
+pub enum Answered<'a> {
+    /// A call of [`Placement::replicas`].
+    Replicas { nth: usize, count: usize, members: &'a [Member] },
+    /// A call of [`Placement::assign`].
+    Assign { chosen: &'a [usize], slack_percent: u32, members: &'a [Member] },
+}
+
 /// A placement of some fleet.
 pub trait Instance {
     /// See [`Placement::join`].
@@ -95,7 +104,10 @@ impl<P: Placement> Instance for P {
         let ask = |nth: &usize| {
             heartbeat::advance();
             let key = keys.name(keys.first + *nth as u32);
-            narration::call(|| format!("replicas({key:?}, {count})"), || Placement::replicas(self, &key, count))
+            let describe = || format!("replicas({key:?}, {count})");
+            let members = narration::call(describe, || Placement::replicas(self, &key, count));
+            narration::name_last_call(&Answered::Replicas { nth: *nth, count, members: &members });
+            members
         };
         chosen.iter().map(ask).collect()
     }
@@ -104,6 +116,8 @@ impl<P: Placement> Instance for P {
         heartbeat::advance();
         let names: Vec<_> = chosen.iter().map(|nth| keys.name(keys.first + *nth as u32)).collect();
         let describe = || format!("assign({} keys, {slack_percent})", names.len());
-        narration::call(describe, || Placement::assign(self, &names, slack_percent))
+        let members = narration::call(describe, || Placement::assign(self, &names, slack_percent));
+        narration::name_last_call(&Answered::Assign { chosen, slack_percent, members: &members });
+        members
     }
 }

@@ -9,5 +9,5 @@ pub mod remote;
 
 pub use cases::{Change, Extra, History, Load, PROLOGUE};
 pub use fleet::{Fleet, Step, members_in_words, steps_in_words};
-pub use instance::{Instance, Make, on_own_machine};
+pub use instance::{Answered, Instance, Make, on_own_machine};
 pub use keys::{ALIKE, FAMILY, Keys, MAX_PATHS, MemberStyle, Names};

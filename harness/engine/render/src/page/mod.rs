@@ -112,7 +112,7 @@ pub fn page_with_report(story: &Story, report: &Report) -> String {
     let run = Run::of(story, report);
     let mut max_events = run::MAX_EVENTS;
     loop {
-        let page = frame::page(story, report, !run.is_empty(), &run.json(max_events));
+        let page = frame::page(story, report, !run.is_of_calls(), &run.json(max_events));
         if page.len() <= MAX_BYTES || max_events < 50 {
             return page;
         }

@@ -1,10 +1,11 @@
 //! Chooses the steps of a run that a page has, and marks them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use report::CheckStatus;
 use report::play::TornLinks;
-use report::trail::{Outcome, RecordedStep, Recording};
+use report::trail::{Outcome, RecordedStep, Recording, Stop, Stretch};
 use serde::Serialize;
 use sim::inspect::{Anchor, Changed};
 use sim::{EventId, Kind, Lane, Tone, Trace};
@@ -52,6 +53,9 @@ struct Json<'a> {
 impl<'a> Run<'a> {
     pub fn of(story: &'a Story<'a>, report: &Report) -> Self {
         let trace = story.trace;
+        if trace.events.is_empty() && !trace.is_inspected() {
+            return Run::of_calls(story);
+        }
         // A promise can be broken before anything has happened.
         let focus = story.focus.filter(|focus| (focus.0 as usize) < trace.events.len());
         let reported = report.events.iter().chain(report.rows.iter().flatten()).chain(story.because).chain(&focus);
@@ -66,8 +70,9 @@ impl<'a> Run<'a> {
             let faults = numbered(trace).filter(|(_, event)| is_a_fault(&event.kind)).map(|(id, _)| id);
             let mut events = BTreeSet::from_iter(faults.take(MAX_EARLIER_FAULTS));
             events.extend(window(story, MAX_EVENTS).map(EventId).chain(reported.iter().copied()));
-            (steps::of_events(trace, events.into_iter()), trace.events.len())
+            steps::of_events(trace, events)
         };
+        add_stretches(trace, &mut steps);
         let past = focus.map(|focus| causal_past(story, focus)).unwrap_or_default();
         let has_a_past = |lane| past.iter().any(|id| Some(trace.events[id.0 as usize].lane.0) == lane);
         for step in &mut steps {
@@ -86,8 +91,28 @@ impl<'a> Run<'a> {
         Run { story, handlers, steps, focus, last }
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.steps.is_empty()
+    fn of_calls(story: &'a Story<'a>) -> Self {
+        let steps = steps::of_calls(story.trace);
+        let focus = steps.iter().find(|step| step.is_reported || step.panics).map(|step| step.number);
+        let last = steps.last().map_or(0, |step| step.number);
+        Run { story, handlers: None, steps, focus, last }
+    }
+
+    /// Whether the run has no timeline. Its steps, if it has any, are calls of plain functions.
+    pub fn is_of_calls(&self) -> bool {
+        self.steps.iter().all(|step| step.cause.kind == DeedKind::Call)
+    }
+
+    /// The steps of a page with at most this many events or calls.
+    fn steps_up_to(&self, max_events: usize) -> Vec<&PageStep> {
+        if !self.is_of_calls() {
+            return self.steps_of(&window(self.story, max_events));
+        }
+        let mut steps = Vec::from_iter(&self.steps);
+        steps.sort_by_key(|step| step.number.abs_diff(self.focus.unwrap_or(self.last)));
+        steps.truncate(max_events);
+        steps.sort_by_key(|step| step.number);
+        steps
     }
 
     /// The steps among `events`, and before those the faults and the steps of the report.
@@ -105,17 +130,29 @@ impl<'a> Run<'a> {
     }
 
     /// The last step up to the violation in which the learner's code ran. One of the report is preferred, and among
-    /// those one of the node that the verdict is about.
+    /// those one of the node that the verdict is about. If the verdict names no call of a plain function, the last one is
+    /// taken, because a rule stops at the first wrong result that it sees.
     fn opening(&self, steps: &[&PageStep]) -> usize {
         let focus = self.focus.unwrap_or(self.last);
+        if self.is_of_calls() {
+            return focus;
+        }
+        if let Some(step) = steps.iter().find(|step| step.panics)
+            && self.story.verdict == CheckStatus::Panicked.as_str()
+        {
+            return step.number;
+        }
         let until_focus = || steps.iter().filter(|step| step.number <= focus);
         let lane = until_focus().next_back().and_then(|step| step.lane);
+        let focus_us = until_focus().next_back().map(|step| step.at_us);
         let rank = |step: &&&PageStep| {
             let is_own = lane.is_none_or(|lane| step.lane == Some(lane));
             // No handler is known in async code, but the code under test has made the sends of the marked lane.
             let may_run_code =
                 step.runs_code || !self.story.trace.is_inspected() && is_own && step.cause.kind == DeedKind::Send;
-            (may_run_code, step.is_reported, is_own)
+            // Many tasks may share that lane, and what is sent at the instant of the violation is its likely cause.
+            let is_simultaneous = !self.story.trace.is_inspected() && Some(step.at_us) == focus_us;
+            (may_run_code, step.is_reported || is_simultaneous, is_own)
         };
         until_focus().max_by_key(rank).or(steps.first()).map_or(0, |step| step.number)
     }
@@ -124,7 +161,7 @@ impl<'a> Run<'a> {
     pub fn json(&self, max_events: usize) -> String {
         let trace = self.story.trace;
         let events = window(self.story, max_events);
-        let steps = self.steps_of(&events);
+        let steps = self.steps_up_to(max_events);
         let window = Window { first: events.start.into(), until: events.end.into() };
         let down = down_at_first(trace);
         let tracks = |lane| NodeTracks::of(trace, lane, down.contains(&lane), window, StateForm::Fields);
@@ -142,47 +179,61 @@ impl<'a> Run<'a> {
 
     /// The steps with what the probes have recorded in each.
     pub fn recording(&self, is_short: bool) -> Recording {
-        let trace = self.story.trace;
+        let steps = self.steps_up_to(MAX_EVENTS);
         let mut recording = Recording::default();
-        recording.digest = digest(trace);
-        recording.is_of_calls = self.is_empty();
-        let steps = self.steps_of(&window(self.story, MAX_EVENTS));
+        recording.digest = digest(self.story.trace);
+        recording.is_of_calls = self.is_of_calls();
         recording.opening = self.opening(&steps);
         recording.focus = self.focus;
-        for step in &steps {
-            let mut recorded = RecordedStep::default();
-            recorded.number = step.number;
-            recorded.label = if is_short { step.row.map(|row| row as u64) } else { Some(step.at_us / 1_000) };
-            recorded.title = step.title(trace);
-            recorded.at_ms = Some(step.at_us / 1_000);
-            recorded.sender = step.cause.other.map(|(number, _)| number);
-            let states = self.handlers.as_ref().and_then(|run| run.steps[step.number - 1].states);
-            let changed = states.into_iter().flat_map(|(before, after)| changes("", before, after));
-            recorded.outcomes = changed.map(Outcome::Change).chain(step.outcomes(trace)).collect();
-            let sends = step.effects.iter().filter(|effect| effect.kind == DeedKind::Send);
-            let to = |peer: Option<u16>| peer.map_or("", |lane| short_name(&trace.lanes[usize::from(lane)]));
-            recorded.sends =
-                sends.map(|it| format!("{} to {}", it.name.as_deref().unwrap_or(""), to(it.peer))).collect();
-            recording.steps.push(recorded);
-        }
-        let owners = steps.iter().enumerate().flat_map(|(index, step)| {
-            let before = step.events.iter().map(|event| Anchor::Before(*event));
-            step.handlers.iter().map(|change| Anchor::Handler(*change)).chain(before).map(move |anchor| (anchor, index))
-        });
-        let owners = std::collections::BTreeMap::from_iter(owners);
-        for (anchor, stretch) in &trace.inspection.stretches {
-            let is_at_the_end = *anchor == Anchor::Before(EventId(trace.len()));
-            if recording.is_of_calls {
-                let Some((number, call)) = &stretch.call else { continue };
-                let mut recorded = RecordedStep::default();
-                (recorded.number, recorded.label, recorded.title) = (*number, Some(*number as u64), call.clone());
-                recorded.stretches.push(stretch.clone());
-                recording.steps.push(recorded);
-            } else if let Some(index) = owners.get(anchor).copied().or(is_at_the_end.then(|| steps.len() - 1)) {
-                recording.steps[index].stretches.push(stretch.clone());
-            }
-        }
+        recording.steps = steps.iter().map(|step| self.recorded(step, is_short)).collect();
         recording
+    }
+
+    fn recorded(&self, step: &PageStep, is_short: bool) -> RecordedStep {
+        let trace = self.story.trace;
+        let mut recorded = RecordedStep::default();
+        recorded.number = step.number;
+        recorded.at_ms = (step.cause.kind != DeedKind::Call).then_some(step.at_us / 1_000);
+        recorded.label =
+            if is_short { step.row.map(|row| row as u64) } else { recorded.at_ms.or(Some(step.number as u64)) };
+        recorded.title = step.title(trace);
+        recorded.sender = step.cause.other.map(|(number, _)| number);
+        // The state that is recorded is that after the whole handler, which a crash has kept the node from reaching.
+        let is_interrupted = trace.inspection.interrupted.iter().any(|it| step.handlers.contains(&it.change));
+        if !is_interrupted
+            && let Some((before, after)) = self.handlers.as_ref().and_then(|run| run.steps[step.number - 1].states)
+        {
+            recorded.outcomes.extend(changes("", before, after).into_iter().map(Outcome::Change));
+        }
+        recorded.outcomes.extend(step.outcomes(trace));
+        let sends = step.effects.iter().filter(|effect| effect.kind == DeedKind::Send);
+        let to = |peer: Option<u16>| peer.map_or("", |lane| short_name(&trace.lanes[usize::from(lane)]));
+        recorded.sends = sends.map(|it| format!("{} to {}", it.name.as_deref().unwrap_or(""), to(it.peer))).collect();
+        recorded.stretches = step.stretches.iter().map(|index| trace.inspection.stretches[*index].1.clone()).collect();
+        recorded
+    }
+}
+
+/// Gives each stretch to the step of its handler, or to that of the event which follows it.
+fn add_stretches(trace: &Trace, steps: &mut [PageStep]) {
+    let mut owners = BTreeMap::new();
+    for (index, step) in steps.iter().enumerate() {
+        owners.extend(step.handlers.iter().map(|change| (Anchor::Handler(*change), index)));
+        owners.extend(step.events.iter().map(|event| (Anchor::Before(*event), index)));
+    }
+    if let Some(last) = trace.len().checked_sub(1)
+        && owners.contains_key(&Anchor::Before(EventId(last)))
+    {
+        owners.insert(Anchor::Before(EventId(trace.len())), steps.len() - 1);
+    }
+    // Other tasks go on after a panic, so the next event may be much later than the remark that tells of it.
+    let remark = steps.iter().position(|step| step.lane.is_none() && step.cause.tone == Some(Tone::Bad));
+    let is_a_panic = |stretch: &Stretch| stretch.at_ms.is_some() && matches!(stretch.stop, Some(Stop::Panic { .. }));
+    let panic = trace.inspection.stretches.iter().position(|(_, stretch)| is_a_panic(stretch));
+    for (index, (anchor, _)) in trace.inspection.stretches.iter().enumerate() {
+        let Some(owner) = owners.get(anchor).copied() else { continue };
+        let latest = if Some(index) <= panic { remark.unwrap_or(owner) } else { owner };
+        steps[owner.min(latest)].add_stretch(trace, index);
     }
 }
 
@@ -214,7 +265,21 @@ fn causal_past(story: &Story, focus: EventId) -> BTreeSet<EventId> {
 fn torn_links(trace: &Trace, links: &[(u16, u16)]) -> TornLinks {
     let names = trace.lanes.iter().take(trace.inspection.nodes).map(|name| short_name(name));
     let pairs = links.iter().map(|(from, to)| (usize::from(*from.min(to)), usize::from(*from.max(to))));
-    TornLinks::of(&Vec::from_iter(names.enumerate()), &Vec::from_iter(BTreeSet::from_iter(pairs)))
+    let names = Vec::from_iter(names.enumerate());
+    let down = Vec::from_iter(BTreeSet::from_iter(pairs));
+    let mut links = TornLinks::of(&names, &down);
+    let all = (0..names.len()).flat_map(|right| (0..right).map(move |left| (left, right)));
+    let up = Vec::from_iter(all.filter(|link| !down.contains(link)));
+    // A band that messages still cross would be false, so words take its place.
+    let bands = links.torn.len();
+    links.torn.retain(|gap| !up.iter().any(|(left, right)| (left..right).contains(&gap)));
+    if links.torn.len() < bands {
+        let (what, listed) = if up.len() < down.len() { ("all links down except", up) } else { ("link down", down) };
+        let listed =
+            Vec::from_iter(listed.iter().map(|(left, right)| format!("{}–{}", names[*left].1, names[*right].1)));
+        links.says = format!("{what}: {}", listed.join(", "));
+    }
+    links
 }
 
 /// A hash of the events and the states. It leaves out prints and the notes on a panic, which may name a file.

@@ -1,13 +1,15 @@
 //! The steps of a run, as the script of a page gets them. `story.js` documents the JSON.
 //!
 //! In an [inspected](sim::inspect) run these are the [steps](crate::steps) of the terminal's report. In any other, such
-//! as one of async code, each event is a step, except that a loss belongs to the step that has sent the message.
+//! as one of async code, each event is a step, except that a loss belongs to the step that has sent the message. Plain
+//! functions have no events, and each of their calls is a step.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use report::trail::Outcome;
+use report::trail::{Outcome, Stop};
 use serde::Serialize;
+use sim::inspect::Changed;
 use sim::{EventId, Kind, Lane, Life, Tone, Trace};
 
 use crate::canvas::clipped;
@@ -15,7 +17,7 @@ use crate::diagram::lane_names::short_name;
 use crate::diagram::summary::message_kind;
 use crate::disks;
 use crate::explain::{ms_of_us, plural};
-use crate::run::{IndexedTrace, MAX_TEXT_BYTES};
+use crate::run::{IndexedTrace, MAX_TEXT_BYTES, numbered};
 use crate::steps::{Cause, Effect, Step, SteppedRun};
 
 /// A step has at most this many effects on a page.
@@ -40,6 +42,12 @@ pub(super) struct PageStep {
     pub effects: Vec<Deed>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub prints: Vec<String>,
+    /// What it would have printed after its crash.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub prevented_prints: Vec<String>,
+    /// Whether the learner's code panics in it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub panics: bool,
     /// The links that are down from this step on, if they change in it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub links: Option<report::play::TornLinks>,
@@ -48,6 +56,9 @@ pub(super) struct PageStep {
     /// The indices of the changes that say that its handlers have run.
     #[serde(skip)]
     pub handlers: Vec<usize>,
+    /// The indices of its stretches among those of the trace.
+    #[serde(skip)]
+    pub stretches: Vec<usize>,
 }
 
 /// The cause of a step, or one of its effects.
@@ -87,6 +98,7 @@ pub(super) enum DeedKind {
     Request,
     Timer,
     Life,
+    Call,
     #[default]
     Note,
     /// An effect, and the cause of a step that is nothing else.
@@ -99,6 +111,7 @@ pub(super) enum DeedKind {
     SetTimer,
     CancelTimer,
     Crash,
+    Return,
 }
 
 impl Deed {
@@ -129,6 +142,7 @@ impl Deed {
             (DeedKind::SetTimer, ..) => Outcome::Effect(format!("sets timer {words}")),
             (DeedKind::CancelTimer, ..) => Outcome::Effect(format!("cancels timer {words}")),
             (DeedKind::Crash, ..) => Outcome::Fault(format!("in the middle of this handler, it {words}")),
+            (DeedKind::Return, ..) => Outcome::Effect(format!("returns {words}")),
             _ => Outcome::Effect(words.clone()),
         })
     }
@@ -155,7 +169,16 @@ impl PageStep {
     /// Its effects and prints, in words.
     pub fn outcomes(&self, trace: &Trace) -> impl Iterator<Item = Outcome> {
         let effects = self.effects.iter().filter_map(|effect| effect.outcome(trace, self.cause.kind));
-        effects.chain(self.prints.iter().cloned().map(Outcome::Print))
+        let panic = self.panics.then(|| Outcome::Fault("your code panics".to_owned()));
+        effects.chain(self.prints.iter().cloned().map(Outcome::Print)).chain(panic)
+    }
+
+    /// Adds the stretch with this index in the trace.
+    pub fn add_stretch(&mut self, trace: &Trace, index: usize) {
+        let (_, stretch) = &trace.inspection.stretches[index];
+        self.stretches.push(index);
+        self.prints.extend_from_slice(&stretch.prints);
+        self.panics |= matches!(stretch.stop, Some(Stop::Panic { .. }));
     }
 }
 
@@ -163,7 +186,9 @@ impl PageStep {
 pub(super) fn of_handlers(run: &SteppedRun) -> Vec<PageStep> {
     let trace = run.trace;
     let other = |index: usize| (index + 1, run.steps[index].at_us);
+    let last_handler = trace.inspection.changes.iter().rposition(|change| change.what == Changed::Stepped);
     let mut steps = Vec::from_iter(run.steps.iter().enumerate().map(|(index, step)| {
+        let interrupted = trace.inspection.interrupted.iter().filter(|it| step.handlers.contains(&it.change));
         let mut effects = Vec::from_iter(step.effects.iter().take(MAX_EFFECTS).map(|it| effect(it, other)));
         if step.effects.len() > MAX_EFFECTS {
             let more = plural((step.effects.len() - MAX_EFFECTS) as u64, "more effect");
@@ -182,6 +207,8 @@ pub(super) fn of_handlers(run: &SteppedRun) -> Vec<PageStep> {
             cause: cause(step, other),
             effects,
             prints: step.prints.iter().map(|line| (*line).to_owned()).collect(),
+            prevented_prints: interrupted.flat_map(|it| it.prevented_prints.clone()).collect(),
+            panics: trace.inspection.panicked.is_some() && last_handler.is_some_and(|it| step.handlers.contains(&it)),
             events: step.events.clone(),
             handlers: step.handlers.clone(),
             ..PageStep::default()
@@ -236,15 +263,51 @@ fn effect(effect: &Effect, other: impl Fn(usize) -> (usize, u64)) -> Deed {
     }
 }
 
-/// A step for each of these events, which are in order. It has the number of its event, counted from 1.
-pub(super) fn of_events(trace: &Trace, events: impl Iterator<Item = EventId>) -> Vec<PageStep> {
+/// A step for each call of a plain function that was recorded.
+pub(super) fn of_calls(trace: &Trace) -> Vec<PageStep> {
+    let mut steps = Vec::new();
+    for (index, (_, stretch)) in trace.inspection.stretches.iter().enumerate() {
+        let Some(call) = &stretch.call else { continue };
+        let mut step = PageStep {
+            number: call.number,
+            cause: Deed::new(DeedKind::Call, &call.text),
+            effects: call.returned.iter().map(|result| Deed::new(DeedKind::Return, result)).collect(),
+            is_reported: call.is_named,
+            ..PageStep::default()
+        };
+        step.add_stretch(trace, index);
+        steps.push(step);
+    }
+    steps
+}
+
+/// The steps of these events, and the number of the run's last step.
+pub(super) fn of_events(trace: &Trace, mut events: BTreeSet<EventId>) -> (Vec<PageStep>, usize) {
     let run = IndexedTrace::of(trace);
+    let losses = BTreeMap::from_iter(numbered(trace).filter_map(|(id, event)| match event.kind {
+        Kind::Lost { message, .. } => Some((id, run.sending(message)?.id)),
+        _ => None,
+    }));
+    // A loss is no step of its own, so it needs its sending and takes no number.
+    let sendings = Vec::from_iter(events.iter().filter_map(|id| losses.get(id).copied()));
+    events.extend(sendings);
+    let losses = Vec::from_iter(losses.into_keys());
+    let number_of = |id: EventId| id.0 as usize + 1 - losses.partition_point(|loss| *loss < id);
+    (numbered_steps(trace, &run, events, number_of), trace.events.len() - losses.len())
+}
+
+fn numbered_steps(
+    trace: &Trace,
+    run: &IndexedTrace,
+    events: BTreeSet<EventId>,
+    number_of: impl Fn(EventId) -> usize,
+) -> Vec<PageStep> {
     let mut steps: Vec<PageStep> = Vec::new();
     // For the event of each sending, the index of its step.
     let mut senders = BTreeMap::new();
     for id in events {
         let event = &trace.events[id.0 as usize];
-        let number = id.0 as usize + 1;
+        let number = number_of(id);
         let mut effects = Vec::new();
         let cause = match &event.kind {
             Kind::Send { to, label, .. } => {
@@ -271,7 +334,7 @@ pub(super) fn of_events(trace: &Trace, events: impl Iterator<Item = EventId>) ->
                             sent.other.get_or_insert((number, event.at_us));
                         }
                         Deed {
-                            other: Some((sending.id.0 as usize + 1, trace.events[sending.id.0 as usize].at_us)),
+                            other: Some((number_of(sending.id), trace.events[sending.id.0 as usize].at_us)),
                             is_duplicate,
                             sending: Some(sending.id),
                             ..Deed::message(DeedKind::Message, sending.label, Some(sending.from))

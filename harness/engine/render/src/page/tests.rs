@@ -1,6 +1,7 @@
 //! Tests of the page of a failure: its text, its steps, and its size. The crate `debugger` tests it in a browser.
 
 use report::UNDECIDED;
+use report::trail::Outcome;
 use serde_json::{Value, json};
 use sim::{Fault, Lane, Life, Tone, inspect};
 
@@ -94,7 +95,8 @@ fn each_event_of_async_code_is_a_step_and_a_message_links_both_of_its_ends() {
     );
     assert_eq!(run["steps"][2]["effects"][0]["why_lost"], "lost");
     assert_eq!(column(&run, "/has_led_there")[4], false);
-    assert_eq!([&run["focus"], &run["opening"]], [5, 1], "it opens at the client's last send");
+    assert_eq!([&run["focus"], &run["opening"]], [4, 1], "it opens at the client's last send");
+    assert_eq!((column(&run, "/number"), &run["last"]), (json!([1, 2, 3, 4, 5]), &json!(5)), "a loss takes no number");
 }
 
 #[test]
@@ -109,6 +111,38 @@ fn a_page_opens_at_a_step_of_the_report_in_which_code_has_run() {
     assert_eq!(opening["cause"]["kind"], "message");
     let fields = text_at(&run["nodes"][0]["memory"], trace.len().into());
     assert!(fields.starts_with("value\t") && !fields.contains('{'), "{fields}");
+}
+
+#[test]
+fn no_band_is_drawn_where_messages_still_cross() {
+    let partition = Fault::Partition { side: vec![sim::NodeId::new(1)], span: sim::fault::Span::new(1, 40) };
+    let trace = inspect::during(|| voting_with(3, &[partition]));
+    let links = column(&run_of(&page(&story(&trace, None))), "/links");
+    let first = links.as_array().unwrap().iter().find(|it| !it.is_null());
+    assert_eq!(first, Some(&json!({ "torn": [], "says": "all links down except: n1–n3" })));
+}
+
+#[test]
+fn calls_are_steps_with_their_results_and_prints_and_the_named_one_is_the_focus() {
+    let work = || {
+        for number in 1..=3 {
+            let twice = || {
+                inspect::print(inspect::Stream::Out, format_args!("at {number}"), "\n");
+                2 * number
+            };
+            sim::narration::call(|| format!("twice({number})"), twice);
+            sim::narration::name_last_call(&number);
+        }
+    };
+    let clock = sim::trail::Clock { moment: || None, origin: || None };
+    let (_, stretches) = sim::trail::during(clock, Some(sim::trail::CallName::of(&2)), work);
+    let mut trace = Trace::default();
+    trace.inspection.stretches.extend(stretches.into_iter().map(|it| (inspect::Anchor::Before(EventId(0)), it)));
+    let recording = recording(&story(&trace, None), &Report::default());
+    assert_eq!((recording.is_of_calls, recording.opening, recording.focus), (true, 2, Some(2)));
+    let step = &recording.steps[1];
+    assert_eq!((step.title.as_str(), step.label, step.at_ms), ("twice(2)", Some(2), None));
+    assert_eq!(step.outcomes, [Outcome::Effect("returns 4".to_owned()), Outcome::Print("at 2".to_owned())]);
 }
 
 #[test]

@@ -3,10 +3,13 @@
 //! A *step* is one call of a handler, for a message, a timer or a request. The handler only collects effects, such as
 //! sends and writes. They are applied afterwards, one at a time, so that a fault can crash the node between any two.
 
+use report::trail::Side;
+
 use super::{Arrival, Engine, Event, RawHappeningKind, lane};
 use crate::calls::is_visible;
 use crate::fault::{When, duration_us};
 use crate::host::{Effect, Handle, RawHost, TimerId};
+use crate::inspect::CrashPlace;
 use crate::invariant::assert_invariant;
 use crate::network::{Delivery, Loss};
 use crate::node_id::NodeId;
@@ -208,8 +211,13 @@ impl Engine {
             discard_effect(host, effect);
         };
         let mut rest = effects.drain(..);
-        for effect in rest.by_ref() {
+        while let Some(effect) = rest.next() {
             crash = self.crash_at_effect(node, &effect);
+            if let Some(crash) = crash {
+                let side = if let Interruption::BeforeEffect { .. } = crash { Side::Before } else { Side::After };
+                let later = rest.as_slice();
+                self.trace.place_crash(CrashPlace { node, at_us: self.now_us, effect: &effect, side, later });
+            }
             if let Some(Interruption::BeforeEffect { .. }) = crash {
                 discard(host, effect);
                 break;
@@ -221,6 +229,7 @@ impl Engine {
         }
         rest.for_each(|effect| discard(host, effect));
         self.effects = effects;
+        self.trace.end_effects();
         if let Some(Interruption::BeforeEffect { fault } | Interruption::AfterEffect { fault }) = crash {
             self.nodes[node.index()].crash_conditions.retain(|(_, other)| *other != fault);
             self.trace.interrupt(prevented);

@@ -6,7 +6,12 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt;
+use std::panic::Location;
 
+use report::Panic;
+use report::trail::EffectKind;
+
+use super::interruption::Progress;
 use crate::calls::{Handled, Reason};
 use crate::describe::{BoundedText, run_describing};
 use crate::digest::digest;
@@ -14,9 +19,13 @@ use crate::disk::Write;
 use crate::host::Effect;
 use crate::node_id::NodeId;
 use crate::running::HandlerKind;
+use crate::trail;
 
 /// How many bytes of one handler's prints are recorded.
 const MAX_PRINTED_BYTES: usize = 4_000;
+
+/// No more than this is held back from the terminal, so that the prints of an endless loop are seen.
+const MAX_HELD_BYTES: usize = 64_000;
 
 /// The prints and writes of a handler so far.
 pub(crate) struct Handler {
@@ -28,6 +37,10 @@ pub(crate) struct Handler {
     remaining_bytes: usize,
     /// The printed lines, each with its time.
     pub printed: Vec<(u64, String)>,
+    /// What it has printed since its first effect. The terminal gets that once it is known that no crash prevents it.
+    pub held: String,
+    /// How far it had come at each of its effects, without those that stop a timer.
+    pub progress: Vec<Progress>,
     /// The values that the handler wrote, as text, by the digests of their writes.
     pub written: BTreeMap<u64, String>,
     /// The handlers of this step. One that has panicked has no effects.
@@ -60,6 +73,8 @@ pub(crate) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: u
         is_in_line: false,
         remaining_bytes,
         printed,
+        held: String::new(),
+        progress: Vec::new(),
         written,
         handled: Vec::new(),
         unfinished: None,
@@ -71,11 +86,78 @@ pub(crate) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: u
 pub(crate) fn end() -> Option<(NodeId, Handler)> {
     VALUE_BYTES.set(0);
     IS_INSPECTED.set(false);
-    let handler = HANDLER.take()?;
+    let mut handler = HANDLER.take()?;
     if handler.is_in_line {
-        emit(Stream::Out, format_args!("\n"));
+        handler.held.push('\n');
     }
     Some((handler.node, handler))
+}
+
+/// Ends a handler that no trace has ended, because it has panicked.
+pub(crate) fn abandon() {
+    if let Some((_, handler)) = end() {
+        show(&handler.held);
+    }
+}
+
+/// Hands the prints of a handler to the terminal. They all use one stream, or an unfinished line could not be ended.
+pub(crate) fn show(text: &str) {
+    if !text.is_empty() {
+        emit(Stream::Out, format_args!("{text}"));
+    }
+}
+
+/// For a panic hook: the code under test panics. No crash can interrupt it any more, so its prints have happened.
+pub fn record_panic(panic: &Panic) {
+    // A `todo!()` is either forgiven, or ends the check without a story.
+    if trail::is_on() && !panic.is_todo() {
+        trail::panic(panic.place.as_ref());
+    }
+    let held = HANDLER.try_with(|handler| Some(handler.try_borrow_mut().ok()?.as_mut()?.release()));
+    show(&held.ok().flatten().unwrap_or_default());
+}
+
+/// The caller asks its context for an effect.
+#[track_caller]
+pub(crate) fn ask_for(kind: EffectKind) {
+    if IS_INSPECTED.get() {
+        record_progress(kind, Location::caller());
+    }
+}
+
+#[cold]
+fn record_progress(kind: EffectKind, place: &Location<'_>) {
+    let checkpoint = trail::effect(kind, place);
+    HANDLER.with_borrow_mut(|handler| {
+        if let Some(handler) = handler
+            && kind != EffectKind::CancelTimer
+        {
+            let last_bytes = handler.printed.last().map_or(0, |(_, line)| line.len());
+            handler.progress.push(Progress {
+                kind,
+                lines: handler.printed.len(),
+                unfinished_bytes: handler.is_in_line.then_some(last_bytes),
+                held_bytes: handler.held.len(),
+                checkpoint,
+            });
+        }
+    });
+}
+
+/// How many effects the running handler has [asked for](ask_for), if it is inspected.
+pub(crate) fn count_asked() -> Option<usize> {
+    if IS_INSPECTED.get() { HANDLER.with_borrow(|handler| Some(handler.as_ref()?.progress.len())) } else { None }
+}
+
+/// The effects of these kinds since that [count](count_asked) stay within the node, so no crash comes at one of them.
+pub(crate) fn forget_asked(since: Option<usize>, kinds: &[EffectKind]) {
+    let Some(since) = since else { return };
+    HANDLER.with_borrow_mut(|handler| {
+        if let Some(Handler { progress, .. }) = handler {
+            let later = progress.split_off(since);
+            progress.extend(later.into_iter().filter(|it| !kinds.contains(&it.kind)));
+        }
+    });
 }
 
 /// Whether a host has to [record](record_call) the handler that it is about to call.
@@ -140,8 +222,12 @@ pub fn print(stream: Stream, text: fmt::Arguments<'_>, end: &str) {
         let text = format!("{text}{end}");
         let shown =
             HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.record_print(&text))).unwrap_or(text);
-        // Use only one stream. Otherwise an unfinished line could not be ended.
-        return emit(Stream::Out, format_args!("{shown}"));
+        return show(&shown);
+    }
+    if trail::is_on() {
+        let text = format!("{text}{end}");
+        trail::print(&text);
+        return emit(stream, format_args!("{text}"));
     }
     emit(stream, format_args!("{text}{end}"));
 }
@@ -178,19 +264,28 @@ fn emit(stream: Stream, text: fmt::Arguments<'_>) {
     }
 }
 
+/// What stands before each line that a handler prints.
+pub(crate) fn prefix(node: NodeId, at_us: u64) -> String {
+    format!("{node} at {}.{} ms: ", at_us / 1_000, at_us % 1_000 / 100)
+}
+
 impl Handler {
-    /// Records a print, and returns it as the terminal shows it.
+    /// Records a print, and returns what the terminal is to show now.
     fn record_print(&mut self, text: &str) -> String {
-        let mut shown = String::new();
         for piece in text.split_inclusive('\n') {
             if !self.is_in_line {
-                shown += &format!("{} at {}.{} ms: ", self.node, self.at_us / 1_000, self.at_us % 1_000 / 100);
+                self.held += &prefix(self.node, self.at_us);
             }
-            shown += piece;
+            self.held += piece;
             self.record(piece);
             self.is_in_line = !piece.ends_with('\n');
         }
-        shown
+        if self.progress.is_empty() || self.held.len() > MAX_HELD_BYTES { self.release() } else { String::new() }
+    }
+
+    fn release(&mut self) -> String {
+        self.progress.iter_mut().for_each(|progress| progress.held_bytes = 0);
+        std::mem::take(&mut self.held)
     }
 
     fn record(&mut self, piece: &str) {

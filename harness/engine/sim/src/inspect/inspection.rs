@@ -7,6 +7,7 @@ use report::picture::Part;
 use report::play::DownLinks;
 use report::trail::Stretch;
 
+use super::interruption::{Interrupted, Interruptible};
 use crate::calls::Calls;
 use crate::describe::Memory;
 use crate::disk::Write;
@@ -32,12 +33,15 @@ pub struct Inspection {
     pub figures: Vec<(EventId, Figure)>,
     /// Which links are down from which event on, if the run is inspected.
     pub cuts: Vec<DownLinks>,
-    /// What the [probes](crate::trail) have recorded, if there are any.
+    /// What the [probes](crate::trail) have recorded, and the calls and prints of code without nodes.
     pub stretches: Vec<(Anchor, Stretch)>,
     /// The calls of handlers, if the run is inspected.
     pub calls: Calls,
     /// The handler that has panicked, if the run is inspected.
     pub panicked: Option<Running>,
+    /// The handlers that a crash has interrupted, if the run is inspected.
+    pub interrupted: Vec<Interrupted>,
+    pub(crate) interruptible: Option<Interruptible>,
     pub(crate) spent_bytes: usize,
     /// The text of what the last handler wrote, by the digests of its writes.
     pub(crate) written: BTreeMap<u64, String>,

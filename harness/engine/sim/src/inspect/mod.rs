@@ -8,18 +8,24 @@
 //! - `inspection`: what is recorded. A world records it with the methods in `trace/record.rs`.
 //! - `handler`: what only a running handler knows, and the world can't see: its prints, and the types of the values
 //!   that it writes.
+//! - `interruption`: where in a handler a crash comes.
 
 pub(crate) mod handler;
 mod inspection;
+pub(crate) mod interruption;
+#[cfg(test)]
+mod interruption_tests;
 #[cfg(test)]
 mod tests;
 
 use std::cell::Cell;
 use std::ops::Range;
 
-pub use handler::{Stream, print, redirected};
+pub use handler::{Stream, print, record_panic, redirected};
+pub(crate) use handler::{ask_for, count_asked, forget_asked};
 pub(crate) use handler::{describe_write, is_recording_calls, is_recording_states, record_call, record_effects};
 pub use inspection::{Anchor, Change, Changed, Inspection, Picture};
+pub use interruption::{CrashPlace, Interrupted};
 
 pub use crate::describe::{MAX_TEXT_BYTES, Memory, Probe, WithoutDebug, is_describing};
 use crate::event::EventId;
@@ -60,7 +66,7 @@ fn within<T>(events: Range<u32>, work: impl FnOnce() -> T) -> T {
     impl Drop for Restore {
         fn drop(&mut self) {
             RECORDED_EVENTS.set(self.0);
-            handler::end();
+            handler::abandon();
         }
     }
     let _restore = Restore(RECORDED_EVENTS.replace(Some((events.start, events.end))));

@@ -21,7 +21,7 @@ struct Keeper<T> {
     other: T,
 }
 
-struct Keeping;
+pub(super) struct Keeping;
 
 impl Protocol for Keeping {
     type Config = ();

@@ -12,7 +12,8 @@ use crate::describe::{MAX_TEXT_BYTES, Memory, run_describing, truncate_label};
 use crate::digest::digest;
 use crate::disk::{Damage, Keep, Write};
 use crate::host::{RawHost, TimerId};
-use crate::inspect::{Anchor, Change, Changed, Inspection, Picture, RECORDED_EVENTS, handler};
+use crate::inspect::interruption::{Interruptible, Progress};
+use crate::inspect::{Anchor, Change, Changed, CrashPlace, Inspection, Interrupted, Picture, RECORDED_EVENTS, handler};
 use crate::node_id::NodeId;
 use crate::running::Running;
 use crate::trail;
@@ -31,7 +32,7 @@ impl Trace {
     /// [`during`](super::during) an inspection.
     pub fn of_nodes(mut self, nodes: usize) -> Self {
         // A handler that panicked may never have been ended.
-        handler::end();
+        handler::abandon();
         let events = RECORDED_EVENTS.get().filter(|_| !self.is_quiet()).map(|(from, until)| from..until);
         self.inspection = Inspection { nodes, events, ..Inspection::default() };
         self
@@ -76,6 +77,60 @@ impl Trace {
     /// The run is over. If that is because a handler has panicked, what it printed is kept.
     pub fn end_run(&mut self) {
         self.end_handler();
+        self.end_effects();
+    }
+
+    /// No crash can interrupt the last handler any more, so the terminal gets its prints.
+    #[inline]
+    pub fn end_effects(&mut self) {
+        if self.is_inspected()
+            && let Some(step) = self.inspection.interruptible.take()
+        {
+            handler::show(&step.held);
+        }
+    }
+
+    /// A crash interrupts the last handler here. What it has printed and run after that place has not happened.
+    #[cold]
+    pub fn place_crash(&mut self, CrashPlace { node, at_us, effect, side, later }: CrashPlace<'_>) {
+        let Some(step) = self.inspection.interruptible.take() else { return };
+        let Some(index) = step.index_of(effect, later) else { return handler::show(&step.held) };
+        let progress = &step.progress[index];
+        let (before, after) = step.held.split_at(progress.held_bytes);
+        handler::show(before);
+        if !after.is_empty() {
+            let end = if progress.unfinished_bytes.is_some() { "\n" } else { "" };
+            handler::show(&format!("{end}{}(crashes before it prints more)\n", handler::prefix(node, at_us)));
+        }
+        let prevented_prints = self.take_back_prints(step.change, progress);
+        self.inspection.interrupted.push(Interrupted { change: step.change, prevented_prints });
+        if let Some(checkpoint) = step.progress[..=index].iter().rev().find_map(|it| it.checkpoint.as_ref()) {
+            let stretches = &mut self.inspection.stretches;
+            stretches.truncate(step.first_stretch + checkpoint.stretch() + 1);
+            let (_, stretch) = stretches.last_mut().expect("a checkpoint is in a stretch");
+            checkpoint.crash(stretch, progress.checkpoint.is_some().then_some(side));
+        }
+    }
+
+    /// Removes and returns what the handler with this change has printed after that point. The indices of its later changes
+    /// move, which is harmless because the crash forgets its state.
+    fn take_back_prints(&mut self, change: usize, progress: &Progress) -> Vec<String> {
+        let changes = &mut self.inspection.changes;
+        let count = changes[change + 1..].iter().take_while(|it| matches!(it.what, Changed::Printed { .. })).count();
+        let kept = progress.lines.min(count);
+        let mut prevented = Vec::new();
+        if let Some(length_bytes) = progress.unfinished_bytes
+            && let Changed::Printed { text, .. } = &mut changes[change + kept].what
+            && length_bytes < text.len()
+        {
+            prevented.push(text.split_off(length_bytes));
+        }
+        for removed in changes.drain(change + 1 + kept..change + 1 + count) {
+            if let Changed::Printed { text, .. } = removed.what {
+                prevented.push(text);
+            }
+        }
+        prevented
     }
 
     /// Takes what the [probes](trail) in async code have recorded since the last event.
@@ -183,6 +238,10 @@ impl Trace {
         let (node, handler) = handler::end()?;
         self.inspection.written = handler.written;
         self.inspection.events.as_ref()?;
+        self.end_effects();
+        let Inspection { changes, stretches, interruptible, .. } = &mut self.inspection;
+        *interruptible =
+            Some(Interruptible::new(changes.len(), stretches.len(), handler.held, handler.progress, &handler.handled));
         if trail::is_enabled() {
             // A handler that has panicked is still being recorded.
             trail::set_on(false);

@@ -6,10 +6,14 @@ use report::terminal::sanitize;
 use xtask::Paint;
 
 use crate::copy::ProbedCopy;
-use crate::listing::{Excerpt, Lister, Listing, Note, Row};
+use crate::listing::{Excerpt, Lister, Listing, Row};
+use crate::notes::Note;
 
 /// Notes stand beside their line if both fit in this many columns, and else below it.
 const COLUMNS: usize = 100;
+
+/// The words for a crash or a panic fit in this many columns.
+const NARROW_COLUMNS: usize = 80;
 
 /// The functions of a step, in the style of rustc's messages.
 pub fn text(paint: Paint, copy: &ProbedCopy, lister: &Lister<'_>, listing: &Listing) -> String {
@@ -22,10 +26,7 @@ fn function(
     lister: &Lister<'_>,
     Excerpt { at_ms, file, rows, .. }: &Excerpt,
 ) -> String {
-    let (Row::Ran { line: first, .. }
-    | Row::Skipped { line: first }
-    | Row::Unmarked { line: first }
-    | Row::Folded { line: first, .. }) = rows[0];
+    let first = rows[0].line();
     let indent = lister.line(*file, first).len() - lister.line(*file, first).trim_start().len();
     let code = |line: usize| {
         let text = lister.line(*file, line);
@@ -42,23 +43,41 @@ fn function(
                 writeln!(out, "{}", paint.dim(&format!("     ┊ lines {line} to {last} did not run")))
             }
             Row::Ran { line, notes } => {
+                let start = format!("{} {}", paint.dim(&format!("{line:>4} │")), code(*line));
+                write!(out, "{}", with_notes(paint, &start, &code(*line), notes, "│"))
+            }
+            Row::Prevented { line, notes } => {
+                let start = paint.dim(&format!("{line:>4} ┊ {}", code(*line)));
+                write!(out, "{}", with_notes(paint, &start, &code(*line), notes, "┊"))
+            }
+            Row::Stopped { line, notes, words } => {
                 let code = code(*line);
-                let notes = Vec::from_iter(notes.iter().map(Note::text).map(sanitize));
-                let beside = notes.join("; ");
-                let start = format!("{} {code}", paint.dim(&format!("{line:>4} │")));
-                if notes.is_empty() {
-                    writeln!(out, "{start}")
-                } else if code.chars().count() + beside.chars().count() + 12 <= paint.columns().unwrap_or(COLUMNS) {
-                    writeln!(out, "{start}   {}", paint.good(&format!("← {beside}")))
-                } else {
-                    let depth = code.len() - code.trim_start().len();
-                    let below = |note: &String| {
-                        format!("{} {:depth$}{}\n", paint.dim("     │"), "", paint.good(&format!("↑ {note}")))
-                    };
-                    write!(out, "{start}\n{}", notes.iter().map(below).collect::<String>())
-                }
+                let start = format!("{} {}", paint.bad(&format!("{line:>4} ╳")), paint.strong(&code));
+                let depth = depth_of(&code).min(NARROW_COLUMNS.saturating_sub(words.chars().count() + 9));
+                let notes = with_notes(paint, &start, &code, notes, " ");
+                writeln!(out, "{notes}       {:depth$}{}", "", paint.bad(&format!("↑ {words}")))
             }
         };
     }
     out
+}
+
+fn depth_of(code: &str) -> usize {
+    code.len() - code.trim_start().len()
+}
+
+/// The row `start`, which shows this code, and its notes. `bar` continues its margin.
+fn with_notes(paint: Paint, start: &str, code: &str, notes: &[Note], bar: &str) -> String {
+    let painted = |note: &Note, text: &str| match note {
+        Note::Prevented(_) => paint.fault(&sanitize(text)),
+        _ => paint.good(&sanitize(text)),
+    };
+    let Some(first) = notes.first() else { return format!("{start}\n") };
+    let beside = Vec::from_iter(notes.iter().map(Note::text)).join("; ");
+    if code.chars().count() + beside.chars().count() + 12 <= paint.columns().unwrap_or(COLUMNS) {
+        return format!("{start}   {}\n", painted(first, &format!("← {beside}")));
+    }
+    let margin = format!("{} {}", paint.dim(&format!("     {bar}")), " ".repeat(depth_of(code)));
+    let below = notes.iter().map(|note| format!("{margin}{}\n", painted(note, &format!("↑ {}", note.text()))));
+    format!("{start}\n{}", String::from_iter(below))
 }

@@ -34,6 +34,7 @@ pub mod copy;
 mod excerpt;
 mod listing;
 mod marks;
+mod notes;
 mod page;
 pub mod probes;
 mod replay;

@@ -1,13 +1,14 @@
 //! The lines that ran in a step, with their values. The page and the terminal both show these.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use report::trail::{EffectKind, Hit, RecordedStep, Stretch};
+use report::trail::{CallSite, EffectKind, Hit, RecordedStep, Stop, Stretch};
 use serde::Serialize;
 
 use crate::copy::ProbedCopy;
 use crate::marks::{Mark, Marker};
-use crate::probes::{Map, Probe, ProbeKind};
+use crate::notes::{Note, effect_in_words, moment_of_crash, with_counts};
+use crate::probes::Map;
 
 /// This many lines in a row that did not run are still shown.
 const MAX_UNFOLDED_LINES: usize = 2;
@@ -18,7 +19,13 @@ pub struct Listing {
     /// Its functions, in the order in which they were entered.
     pub functions: Vec<Excerpt>,
     /// The file and the line of each of the step's messages to other nodes, where they are known.
-    pub sends: Vec<Option<(usize, usize)>>,
+    pub sends: Vec<Option<Place>>,
+    /// The lines that have set a timer.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub timers: BTreeSet<Place>,
+    /// The lines that have written to the disk.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub writes: BTreeSet<Place>,
 }
 
 /// One function in one stretch.
@@ -48,6 +55,24 @@ pub enum Row {
         #[serde(skip_serializing_if = "Vec::is_empty")]
         notes: Vec<Note>,
     },
+    /// The line at which the node crashes or the code panics.
+    Stopped {
+        /// Its number.
+        line: usize,
+        /// What is known of it.
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        notes: Vec<Note>,
+        /// What happens there.
+        words: String,
+    },
+    /// A line that would have run without the crash.
+    Prevented {
+        /// Its number.
+        line: usize,
+        /// The effects that it would have had.
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        notes: Vec<Note>,
+    },
     /// A line that did not run.
     Skipped {
         /// Its number.
@@ -67,24 +92,27 @@ pub enum Row {
     },
 }
 
-/// A remark beside a line.
-#[derive(Debug, PartialEq, Eq, Serialize)]
-#[serde(tag = "kind", content = "text", rename_all = "snake_case")]
-pub enum Note {
-    /// The results of a condition.
-    Condition(String),
-    /// A variable and its values.
-    Value(String),
-    /// A send, a timer, an output or a write.
-    Effect(String),
+impl Row {
+    /// The number of its first line.
+    pub fn line(&self) -> usize {
+        let (Row::Ran { line, .. }
+        | Row::Stopped { line, .. }
+        | Row::Prevented { line, .. }
+        | Row::Skipped { line }
+        | Row::Unmarked { line }
+        | Row::Folded { line, .. }) = self;
+        *line
+    }
 }
 
-impl Note {
-    /// Its words.
-    pub fn text(&self) -> &str {
-        let (Note::Condition(text) | Note::Value(text) | Note::Effect(text)) = self;
-        text
-    }
+/// The index of a file, and a line in it.
+type Place = (usize, usize);
+
+/// The line at which a crash or a panic comes.
+struct StopLine {
+    function: usize,
+    line: usize,
+    words: String,
 }
 
 /// Turns recordings into listings.
@@ -115,18 +143,19 @@ impl<'a> Lister<'a> {
 
     /// The code of a step; `None` if none of the learner's ran in it.
     pub fn listing(&mut self, step: &RecordedStep) -> Option<Listing> {
-        let sites = || step.stretches.iter().flat_map(|stretch| &stretch.effects);
-        for site in sites() {
-            if !self.files.contains_key(&site.file) {
-                self.files.insert(site.file.clone(), self.copy.index_of(&site.file));
+        for name in step.stretches.iter().flat_map(file_names) {
+            if !self.files.contains_key(name) {
+                self.files.insert(name.clone(), self.copy.index_of(name));
             }
         }
+        let sites = || step.stretches.iter().flat_map(|stretch| effects_of(stretch).0);
         let sends = sites().filter(|site| site.kind == EffectKind::Send);
-        let mut sends = Vec::from_iter(sends.map(|site| Some((self.files[&site.file]?, site.line as usize))));
-        // A layer may hold messages back, and a crash may prevent some. Then it is not known which is which.
+        let mut sends = Vec::from_iter(sends.map(|site| self.place_of(site)));
+        // A layer may hold messages back. Then it is not known which is which.
         if sends.len() != step.sends.len() {
             sends.clear();
         }
+        let lines_of = |kind| sites().filter(|site| site.kind == kind).filter_map(|site| self.place_of(site)).collect();
         let mut names = step.sends.iter().take(sends.len());
         let mut functions =
             Vec::from_iter(step.stretches.iter().flat_map(|stretch| self.excerpts(stretch, &mut names)));
@@ -137,49 +166,32 @@ impl<'a> Lister<'a> {
         {
             notes.clear();
         }
-        (!functions.is_empty()).then_some(Listing { functions, sends })
+        let timers = lines_of(EffectKind::SetTimer);
+        let writes = lines_of(EffectKind::Write);
+        (!functions.is_empty()).then_some(Listing { functions, sends, timers, writes })
+    }
+
+    fn place_of(&self, site: &CallSite) -> Option<Place> {
+        Some((self.files[&site.file]?, site.line as usize))
     }
 
     fn excerpts<'s>(&self, stretch: &Stretch, sends: &mut impl Iterator<Item = &'s String>) -> Vec<Excerpt> {
-        let hits = BTreeMap::from_iter(stretch.hits.iter().map(|hit| (hit.probe as usize, hit)));
-        let mut notes: BTreeMap<(usize, usize), Vec<Note>> = BTreeMap::new();
         let mut functions = Vec::new();
-        for hit in &stretch.hits {
-            let Some(probe) = self.map.probes.get(hit.probe as usize) else { continue };
+        for probe in stretch.hits.iter().filter_map(|hit| self.map.probes.get(hit.probe as usize)) {
             if !functions.contains(&probe.function) {
                 functions.push(probe.function);
             }
-            let place = (self.map.functions[probe.function].file, *probe.lines.start());
-            notes.entry(place).or_default().extend(note_of(probe, hit));
         }
-        let mut effects: BTreeMap<(usize, usize), Vec<String>> = BTreeMap::new();
-        for site in &stretch.effects {
-            let words = effect_in_words(site.kind, if site.kind == EffectKind::Send { sends.next() } else { None });
-            self.files[&site.file]
-                .into_iter()
-                .for_each(|file| effects.entry((file, site.line as usize)).or_default().push(words.clone()));
-        }
-        for (place, words) in effects {
-            notes.entry(place).or_default().push(Note::Effect(with_counts(&words)));
-        }
+        let mut notes = self.notes(stretch, sends);
+        let stop = self.stop_line(stretch, &functions);
         let mut at_ms = stretch.at_ms;
         let excerpt = |function: usize| {
             let file = self.map.functions[function].file;
-            let row = |(line, mark): (usize, Mark)| {
-                let notes = notes.remove(&(file, line)).unwrap_or_default();
-                match mark {
-                    Mark::Ran => Row::Ran { line, notes },
-                    _ if !notes.is_empty() => Row::Ran { line, notes },
-                    Mark::Skipped => Row::Skipped { line },
-                    Mark::Unknown => Row::Unmarked { line },
-                }
-            };
-            let mut rows = Vec::from_iter(self.markers[function].marks(&hits).map(row));
-            let is_only_closing = |row: &Row| match row {
-                Row::Ran { line, .. } | Row::Skipped { line } | Row::Unmarked { line } => {
-                    self.line(file, *line).chars().all(|it| " \t});,".contains(it))
-                }
-                Row::Folded { .. } => false,
+            let stop = stop.as_ref().filter(|stop| stop.function == function);
+            let mut rows = self.rows(function, stretch, stop, &mut notes);
+            let is_only_closing = |row: &Row| {
+                !matches!(row, Row::Stopped { .. })
+                    && self.line(file, row.line()).chars().all(|it| " \t});,".contains(it))
             };
             while rows.len() > 1 && rows.last().is_some_and(is_only_closing) {
                 rows.pop();
@@ -188,51 +200,120 @@ impl<'a> Lister<'a> {
         };
         functions.into_iter().map(excerpt).collect()
     }
-}
 
-fn note_of(probe: &Probe, hit: &Hit) -> Option<Note> {
-    let first = hit.values.first()?;
-    let is_complete = hit.values.len() == hit.count as usize;
-    let values = match hit.count {
-        1 => first.clone(),
-        count if is_complete && hit.values.iter().all(|value| value == first) => format!("{first} ({count} times)"),
-        _ if is_complete => hit.values.join(", then "),
-        count => format!("{} ({count} times)", hit.values.join(", then ").replace("then …, then", "…,")),
-    };
-    match &probe.kind {
-        ProbeKind::Line => None,
-        ProbeKind::Condition => Some(Note::Condition(values)),
-        ProbeKind::Value(name) => Some(Note::Value(format!("{name} = {values}"))),
+    fn notes<'s>(&self, stretch: &Stretch, sends: &mut impl Iterator<Item = &'s String>) -> BTreeMap<Place, Vec<Note>> {
+        let mut notes: BTreeMap<Place, Vec<Note>> = BTreeMap::new();
+        for hit in &stretch.hits {
+            let Some(probe) = self.map.probes.get(hit.probe as usize) else { continue };
+            let place = (self.map.functions[probe.function].file, *probe.lines.start());
+            notes.entry(place).or_default().extend(Note::of(probe, hit));
+        }
+        let (done, prevented) = effects_of(stretch);
+        for (place, words) in self.effects_by_line(done, sends) {
+            notes.entry(place).or_default().push(Note::Effect(words));
+        }
+        for (place, words) in self.effects_by_line(prevented, &mut std::iter::empty()) {
+            notes.entry(place).or_default().push(Note::Prevented(format!("does not happen: {words}")));
+        }
+        notes
+    }
+
+    fn effects_by_line<'s>(
+        &self,
+        sites: &[CallSite],
+        sends: &mut impl Iterator<Item = &'s String>,
+    ) -> Vec<(Place, String)> {
+        let mut effects: BTreeMap<Place, Vec<String>> = BTreeMap::new();
+        for site in sites {
+            let words = effect_in_words(site.kind, if site.kind == EffectKind::Send { sends.next() } else { None });
+            if let Some(place) = self.place_of(site) {
+                effects.entry(place).or_default().push(words);
+            }
+        }
+        effects.into_iter().map(|(place, words)| (place, with_counts(&words))).collect()
+    }
+
+    /// If the stop is in none of these functions, such as in a library, it is shown at the last line that was reached.
+    fn stop_line(&self, stretch: &Stretch, functions: &[usize]) -> Option<StopLine> {
+        let (place, last_probe, what, when) = match stretch.stop.as_ref()? {
+            Stop::Crash { at: Some((side, site)), last_probe, .. } => {
+                let when = format!(", {}", moment_of_crash(*side, site, &stretch.effects));
+                (self.place_of(site), last_probe, "the node crashes", when)
+            }
+            Stop::Crash { at: None, last_probe, .. } => (None, last_probe, "the node crashes", String::new()),
+            Stop::Panic { place, last_probe } => {
+                let place = place.as_ref().and_then(|it| Some((self.files[&it.file]?, it.line)));
+                (place, last_probe, "your code panics", String::new())
+            }
+        };
+        if let Some((file, line)) = place {
+            let around = functions.iter().map(|index| (*index, &self.map.functions[*index]));
+            let around = around.filter(|(_, function)| function.file == file && function.lines.contains(&line));
+            if let Some((function, _)) = around.max_by_key(|(_, function)| function.lines.start()) {
+                return Some(StopLine { function, line, words: format!("{what} here{when}") });
+            }
+        }
+        let probe = self.map.probes.get((*last_probe)? as usize)?;
+        let words = format!("{what} in or after this line{when}");
+        Some(StopLine { function: probe.function, line: *probe.lines.start(), words })
+    }
+
+    /// Takes the notes of these rows out of `notes`.
+    fn rows(
+        &self,
+        function: usize,
+        stretch: &Stretch,
+        stop: Option<&StopLine>,
+        notes: &mut BTreeMap<Place, Vec<Note>>,
+    ) -> Vec<Row> {
+        let file = self.map.functions[function].file;
+        let marks = |hits| BTreeMap::from_iter(self.markers[function].marks(&by_probe(hits)));
+        let without_crash = match &stretch.stop {
+            Some(Stop::Crash { hits_without_it, .. }) => marks(hits_without_it),
+            _ => BTreeMap::new(),
+        };
+        let is_exact = !matches!(stretch.stop, Some(Stop::Crash { at: None, .. }));
+        let mut marks = marks(&stretch.hits);
+        marks.extend(stop.map(|stop| (stop.line, Mark::Ran)));
+        let row = |(line, mark): (usize, Mark)| {
+            let notes = notes.remove(&(file, line)).unwrap_or_default();
+            if let Some(stop) = stop.filter(|stop| stop.line == line) {
+                return Row::Stopped { line, notes, words: stop.words.clone() };
+            }
+            let is_after_the_crash = |note: &Note| !without_crash.is_empty() && matches!(note, Note::Prevented(_));
+            let would_run = without_crash.get(&line);
+            match mark {
+                Mark::Ran => Row::Ran { line, notes },
+                _ if !notes.iter().all(is_after_the_crash) => Row::Ran { line, notes },
+                _ if !notes.is_empty() => Row::Prevented { line, notes },
+                Mark::Skipped if !is_exact && would_run != Some(&Mark::Skipped) => Row::Unmarked { line },
+                Mark::Skipped if would_run == Some(&Mark::Ran) => Row::Prevented { line, notes },
+                Mark::Skipped => Row::Skipped { line },
+                Mark::Unknown => Row::Unmarked { line },
+            }
+        };
+        marks.into_iter().map(row).collect()
     }
 }
 
-fn effect_in_words(kind: EffectKind, send: Option<&String>) -> String {
-    match kind {
-        EffectKind::Send => return format!("sends {}", send.map_or("a message", String::as_str)),
-        EffectKind::SendToSelf => "sends a message to itself",
-        EffectKind::SetTimer => "sets a timer",
-        EffectKind::CancelTimer => "cancels a timer",
-        EffectKind::Write => "writes to the disk",
-        EffectKind::Sync => "syncs the disk",
-        _ => "gives an output",
+/// The effects of a stretch that have taken place, and those that are known not to have.
+fn effects_of(stretch: &Stretch) -> (&[CallSite], &[CallSite]) {
+    match &stretch.stop {
+        None | Some(Stop::Crash { at: None, .. }) => (&stretch.effects, &[]),
+        Some(Stop::Crash { prevented, .. }) => (&stretch.effects, prevented),
+        Some(Stop::Panic { .. }) => (&[], &stretch.effects),
     }
-    .to_owned()
 }
 
-/// The different ones of these, each with its count. Of many, only the first few.
-fn with_counts(all: &[String]) -> String {
-    const MAX_KINDS: usize = 4;
-    let kinds = all.iter().enumerate().filter(|(index, words)| !all[..*index].contains(words));
-    let counted = |(_, words): (_, &String)| match all.iter().filter(|other| *other == words).count() {
-        1 => words.clone(),
-        count => format!("{words} ({count} times)"),
-    };
-    let mut kinds = Vec::from_iter(kinds.map(counted));
-    if kinds.len() > MAX_KINDS {
-        let more = kinds.split_off(MAX_KINDS - 1).len();
-        kinds.push(format!("and {more} more"));
-    }
-    kinds.join(", ")
+/// The files that a stretch names.
+fn file_names(stretch: &Stretch) -> impl Iterator<Item = &String> {
+    let (done, prevented) = effects_of(stretch);
+    let panic = if let Some(Stop::Panic { place, .. }) = &stretch.stop { place.as_ref() } else { None };
+    done.iter().chain(prevented).map(|site| &site.file).chain(panic.map(|place| &place.file))
+}
+
+fn by_probe(hits: &[Hit]) -> BTreeMap<usize, &Hit> {
+    hits.iter().map(|hit| (hit.probe as usize, hit)).collect()
 }
 
 /// Folds long series of lines that did not run. The first line names the function, so it stays.

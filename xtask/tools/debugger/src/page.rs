@@ -21,8 +21,6 @@ struct PageCode<'a> {
     note: Option<&'a str>,
     files: Vec<PageFile<'a>>,
     panic_line: Option<usize>,
-    /// The number and the text of each call, if the run has no other steps.
-    calls: Vec<(usize, &'a str)>,
     steps: BTreeMap<usize, Listing>,
 }
 
@@ -35,12 +33,10 @@ struct PageFile<'a> {
 /// Fills the slot that the page of the `original` has for the code.
 pub fn add_code(original: &Replayed, copy: &ProbedCopy, probed: &Probed) -> Result<(), Failure> {
     let page = &original.page;
-    let (files, calls, steps) = Default::default();
-    let mut code = PageCode { note: probed.note, files, panic_line: original.panic_line(copy), calls, steps };
+    let panic_line = original.panic_line(copy);
+    let mut code = PageCode { note: probed.note, files: Vec::new(), panic_line, steps: BTreeMap::new() };
     if let Some((map, recording)) = &probed.found {
         code.files.extend(copy.files.iter().map(|it| PageFile { name: &it.name, lines: it.text.lines().collect() }));
-        let calls = recording.steps.iter().filter(|_| recording.is_of_calls);
-        code.calls.extend(calls.map(|step| (step.number, step.title.as_str())));
         let mut lister = Lister::new(copy, map);
         let mut room_bytes = MAX_LISTED_BYTES;
         for (number, listing) in recording.steps.iter().rev().filter_map(|it| Some((it.number, lister.listing(it)?))) {

@@ -5,14 +5,18 @@
 //   note     a sentence that says why something is missing, or null
 //   files    [{ name, lines }]
 //   panic_line   the line at which the learner's code panics, or null
-//   calls    [[number, text]]: the steps of a run without events
-//   steps    by the number of a step: { functions: [{ at_ms, file, rows }], sends: [[file, line] or null] }
-//              a row is { kind: "ran", line, notes: [{ kind, text }] }, { kind: "skipped", line }
-//              or { kind: "folded", line, last }
+//   steps    by the number of a step: { functions: [{ at_ms, file, rows }], sends, timers, writes }
+//              a row is { kind, line, notes: [{ kind, text }] }. Its kind is ran, skipped, unmarked if no probe tells,
+//                prevented by a crash, stopped with the `words` for a crash or a panic, or folded up to line `last`
+//              sends has [file, line] or null for each message; timers and writes have the places of these effects
 "use strict";
 
 const Code = (() => {
   const { make, grouped } = Dom;
+
+  const LEGEND = { ran: "ran", skipped: "did not run", unmarked: "not known", prevented: "prevented by the crash" };
+
+  const isReached = ({ kind }) => kind === "ran" || kind === "stopped";
 
   function load(json) {
     if (!json) return null;
@@ -20,20 +24,25 @@ const Code = (() => {
     const steps = json.files.map(() => new Map());
     for (const [number, { functions }] of Object.entries(json.steps)) {
       for (const { file, rows } of functions) {
-        for (const { line } of rows.filter(({ kind }) => kind === "ran")) {
+        for (const { line } of rows.filter(isReached)) {
           if (!steps[file].has(line)) steps[file].set(line, new Set());
           steps[file].get(line).add(Number(number));
         }
       }
     }
     const stepsOf = (file, line) => steps[file].get(line) ?? new Set();
-    return { ...json, stepsOf, hasRun: (number, file, line) => stepsOf(file, line).has(number) };
+    // An accessor, for example, runs between the steps.
+    const hasStop = ({ functions }) => functions.some(({ rows }) => rows.some(({ kind }) => kind === "stopped"));
+    const panic = json.panic_line && json.files.length > 0 && !Object.values(json.steps).some(hasStop)
+      && `Your code panics in line ${json.panic_line}, outside the steps that are shown.`;
+    const note = [json.note, panic].filter(Boolean).join(" ");
+    return { ...json, note, stepsOf, hasRun: (number, file, line) => stepsOf(file, line).has(number) };
   }
 
   const indentOf = (text) => /^\s*/.exec(text)[0].replaceAll("\t", "    ").length;
 
   // Indentation is halved, which leaves more room for the notes.
-  function row({ code, onLine }, file, { kind, line, notes = [] }, margin) {
+  function row({ code, onLine }, file, { kind, line, notes = [], words }, margin) {
     const text = code.files[file].lines[line - 1];
     const count = code.stepsOf(file, line).size;
     const title = `Show the ${count === 1 ? "step" : `${grouped(count)} steps`} that ran line ${line}`;
@@ -41,10 +50,10 @@ const Code = (() => {
       ? make("button.number", { type: "button", title, ariaLabel: title, onclick: () => onLine(file, line) }, `${line}`)
       : make("span.number", `${line}`);
     const source = make("span.source", make("code", text.trim()),
-      notes.map((note) => make(`span.note.${note.kind}`, note.text)));
+      notes.map((note) => make(`span.note.${note.kind}`, note.text)), words && make("strong.stop", `╳ ${words}`));
     source.style.setProperty("--indent", Math.max(0, indentOf(text) - margin) / 2);
     const element = make(`div.line.${kind}`, number, source);
-    element.dataset.line = line;
+    Object.assign(element.dataset, { file, line });
     return element;
   }
 
@@ -69,17 +78,23 @@ const Code = (() => {
       rows.map((one) => (one.kind === "folded" ? fold : row)(view, file, one, margin)));
   }
 
-  // A whole file, with the lines and the notes of this step.
+  // A whole file, with the lines and the notes of this step. Async code may enter a function several times in it.
   function wholeFile(view, file, functions) {
-    const ran = new Map(
-      functions.filter((it) => it.file === file).flatMap(({ rows }) => rows.filter(({ kind }) => kind === "ran")).map((
-        it,
-      ) => [it.line, it]),
-    );
+    const rank = (one) => ["unmarked", "prevented", "ran", "stopped"].indexOf(one.kind);
+    const rows = functions.filter((it) => it.file === file).flatMap((it) => it.rows).filter((one) => rank(one) >= 0);
+    const marked = new Map(rows.toSorted((one, other) => rank(one) - rank(other)).map((it) => [it.line, it]));
     return make("div.function",
       view.code.files[file].lines.map((_, nth) =>
-        row(view, file, ran.get(nth + 1) ?? { kind: "skipped", line: nth + 1 }, 0)
+        row(view, file, marked.get(nth + 1) ?? { kind: "skipped", line: nth + 1 }, 0)
       ));
+  }
+
+  // Explains the marks that a listing has.
+  function legend(functions, isWhole) {
+    const kinds = new Set(functions.flatMap(({ rows }) => rows.map(({ kind }) => kind)));
+    if (isWhole || kinds.has("folded")) kinds.add("skipped");
+    const entries = Object.entries(LEGEND).filter(([kind]) => kinds.has(kind));
+    return make("span.legend", entries.map(([kind, words]) => make(`span.is-${kind}`, words)));
   }
 
   // `wanted` is the index of a file to show whole. Without the code, the element keeps the command that adds it.
@@ -89,7 +104,7 @@ const Code = (() => {
     const functions = code.steps[step.number]?.functions ?? [];
     const choose = (file) => {
       draw(element, code, run, step, onLine, file);
-      element.querySelector(".ran")?.scrollIntoView({ block: "center" });
+      (element.querySelector(".stopped") ?? element.querySelector(".ran"))?.scrollIntoView({ block: "center" });
     };
     const button = (file, words) => make("button.more", { type: "button", onclick: () => choose(file) }, words);
     const files = code.files.map(({ name, lines }, file) =>
@@ -97,7 +112,7 @@ const Code = (() => {
     );
     const isOfEvents = run.nodes.length === 0 && run.lanes.length > 0;
     const heading = make("h3", isOfEvents ? "Your code since the previous step" : "Your code");
-    const head = make("div.tabs", heading,
+    const head = make("div.tabs", heading, legend(functions, wanted !== undefined),
       make("span.help", wanted !== undefined && button(undefined, "Only what ran"), files));
     const none = make("p.soft",
       isOfEvents ? "None of your code has run since the previous step." : "None of your code ran in this step.");
@@ -107,15 +122,33 @@ const Code = (() => {
     element.replaceChildren(...(code.files.length > 0 ? [head, body].flat() : []));
   }
 
-  // Marks a line, or those that assign something with the name of a field.
-  function reveal(element, { line, field }) {
-    const name = /(\w+)(\[[^\]]*\])*$/.exec(field ?? "")?.[1];
-    const assigns = (note) => new RegExp(`\\.${name}(\\[[^\\]]*\\])* = `).test(note.textContent);
-    const isMeant = (one) =>
-      one.dataset.line === line || (name && [...one.querySelectorAll(".note.value")].some(assigns));
-    const lines = [...element.querySelectorAll(".line.ran")].filter(isMeant);
+  // The lines that may have changed an item of the state. `field` is its key in state.js.
+  function changing(lines, listing, field) {
+    const [, kind, name] = /^(timer|disk|log|unsynced) (.*)$/.exec(field) ?? [];
+    if (kind) {
+      const places = listing?.[kind === "timer" ? "timers" : "writes"] ?? [];
+      const isAt = ({ dataset }, [file, line]) => Number(dataset.file) === file && Number(dataset.line) === line;
+      const all = lines.filter((one) => places.some((place) => isAt(one, place)));
+      const word = /\w*/.exec(name)[0].toLowerCase();
+      const named = all.filter((one) => one.querySelector("code").textContent.toLowerCase().includes(word));
+      return named.length > 0 ? named : all;
+    }
+    // If nothing assigns the field itself, something assigns what contains it.
+    const names = field.replaceAll(/\[[^\]]*\]/g, "").match(/\w+/g) ?? [];
+    const assigns = (one, part) =>
+      [...one.querySelectorAll(".note.value")].some((note) =>
+        new RegExp(`^[^=]*\\.${part}(\\[[^\\]]*\\])* = `).test(note.textContent)
+      );
+    const found = names.map((part) => lines.filter((one) => assigns(one, part)));
+    return found.findLast(({ length }) => length > 0) ?? [];
+  }
+
+  // Marks a line, or those that have changed a field. Without either, it shows the crash or the panic of the step.
+  function reveal(element, listing, { line, field } = {}) {
+    const reached = [...element.querySelectorAll(".line.ran, .line.stopped")];
+    const lines = field ? changing(reached, listing, field) : reached.filter((one) => one.dataset.line === line);
     lines.forEach((one) => one.classList.add("meant"));
-    lines[0]?.scrollIntoView({ block: "center" });
+    (lines[0] ?? element.querySelector(".stopped"))?.scrollIntoView({ block: "center" });
   }
 
   return { load, draw, reveal };

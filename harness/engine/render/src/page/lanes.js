@@ -2,7 +2,7 @@
 "use strict";
 
 const Lanes = (() => {
-  const { make, shortName } = Dom;
+  const { make, grouped, ms, shortName } = Dom;
 
   // As in the terminal, a message is delayed if it takes more than this many times the median.
   const DELAY_FACTOR = 5;
@@ -12,6 +12,7 @@ const Lanes = (() => {
   const LANE_WIDTH = 46;
   const GUTTER = 80;
   const LETTER_WIDTH = 7;
+  const MAX_RESULT_LETTERS = 80;
   const CLIENT_COLOUR = 2;
   const OUTPUT_COLOUR = 3;
 
@@ -119,16 +120,32 @@ const Lanes = (() => {
     return element;
   }
 
+  // The calls of plain functions with their results, and how many calls are left out between them.
+  function calls(run, shown) {
+    return shown.flatMap((step, index) => {
+      const missing = shown.length === run.steps.length ? step.number - (shown[index - 1]?.number ?? 0) - 1 : 0;
+      const words = `${grouped(missing)} ${missing === 1 ? "call is" : "calls are"} left out`;
+      const result = step.panics ? "panics"
+        : step.effects[0] && `→ ${fitted(step.effects[0].words, MAX_RESULT_LETTERS)}`;
+      const call = make("span", step.cause.words, result && make("span.result", ` ${result}`));
+      const one = row(run, step, make("p.call", make("span.soft", `${step.number}`), call));
+      return missing > 0 ? [make("p.left-out", { ariaHidden: "true" }, words), one] : [one];
+    });
+  }
+
+  // A timeline that is wider than its pane scrolls its times and labels out of sight. These stay at its left edge.
+  function sticker(run, step) {
+    const { name, peer } = step.cause;
+    const label = name && peer !== undefined && make("span.label", ` ${name} from ${shortName(run, peer)}`);
+    return make("span.sticker", { ariaHidden: "true" }, ms(step.at_us), step.cause.kind !== "send" && label);
+  }
+
   // A long run has thousands of rows, so each gets its picture when it comes near the screen.
   let observer;
 
   function draw(element, run, shown) {
     observer?.disconnect();
-    if (run.lanes.length === 0) {
-      return element.replaceChildren(
-        ...shown.map((step) => row(run, step, make("p.call", make("span.soft", `${step.number}`), step.cause.words))),
-      );
-    }
+    if (run.lanes.length === 0) return element.replaceChildren(...calls(run, shown));
     const isShown = new Set(shown);
     const drawn = run.steps.filter((step) => isShown.has(step) || shapesTheLines(step));
     const lanes = usedLanes(run);
@@ -145,7 +162,7 @@ const Lanes = (() => {
     const slices = new Map();
     const rows = drawn.map((step, index) => {
       const one = row(run, step, step.row && make("span.number", `${step.row}`),
-        make("span.spoken", Step.title(run, step)));
+        make("span.spoken", Step.title(run, step)), width > element.clientWidth && sticker(run, step));
       Object.assign(one.style, { width: `${width}px`, height: `${drawing.steps[index].height}px` });
       one.dataset.x = drawing.xs[lanes.indexOf(step.lane)] ?? 0;
       slices.set(one, drawing.steps[index]);
@@ -157,6 +174,7 @@ const Lanes = (() => {
     observer = new IntersectionObserver((entries) => entries.forEach(fill), { root: element, rootMargin: "800px" });
     element.replaceChildren(make("div.names", { ariaHidden: "true" }, drawing.head), ...rows);
     rows.forEach((one) => observer.observe(one));
+    element.onscroll = () => element.classList.toggle("scrolled", element.scrollLeft > 0);
   }
 
   // The causes of a step are above it, so after a jump they get most of the room.

@@ -70,6 +70,13 @@ const State = (() => {
     return [element, start !== text && make("button.more", { type: "button", onclick: showAll }, "show all")];
   }
 
+  const isPartOf = (part, whole) => part.startsWith(`${whole}[`) || part.startsWith(`${whole}.`);
+
+  // A collection of structs has one item while it is empty or long, and otherwise one for each field of its structs.
+  const isStillThere = (key, items) =>
+    items.has(key)
+    || [...items].some(([other, { text }]) => isPartOf(other, key) || (isPartOf(key, other) && text.includes(" { ")));
+
   function sections(run, lane, index, isOwnStep) {
     const steps = stepsOf(run, lane);
     const now = itemsAfter(run, lane, steps[index]);
@@ -89,7 +96,7 @@ const State = (() => {
       (group ? list.lastChild : list).append(item);
     }
     const gone = [...before].filter(([key, { section }]) =>
-      !now.has(key) && section === "memory" && drawn.has("memory")
+      section === "memory" && drawn.has("memory") && !isStillThere(key, now)
     );
     drawn.get("memory")?.append(
       ...gone.map(([key, { text }]) =>
@@ -160,7 +167,10 @@ const State = (() => {
     const tabs = run.nodes.length > MAX_TABS ? list() : names.map(([id, words]) => button(id, words));
     const help = tab >= 0 && make("span.help", "Click a value to go to its last change.");
     const body = make("div.held", { tabIndex: 0 }, tab < 0 ? network(run, step, messages) : node(run, step, tab));
-    element.replaceChildren(make("div.tabs", make("h3", "After this step"), tabs, help), body);
+    // A handler that panics leaves no state to record.
+    const panic = run.steps.find(({ panics, lane, number }) => panics && lane === tab && number <= step.number);
+    const heading = !panic ? "After this step" : `Before ${panic === step ? "this handler" : "its last handler"}`;
+    element.replaceChildren(make("div.tabs", make("h3", heading), tabs, help), body);
   }
 
   return { draw };

@@ -65,13 +65,15 @@ const Step = (() => {
     set_timer: (_, { words }) => [`sets timer ${words}`],
     cancel_timer: (_, { words }) => [`cancels timer ${words}`],
     crash: (_, { words }) => [make("span.fault", `in the middle of this handler, it ${words}`)],
+    return: (_, { words }) => ["returns ", typed(words)],
   };
 
   function draw(head, body, run, step, code) {
     const [subject, verb, value] = titleParts(run, step);
-    const when = step.at_us === undefined ? [`Call ${step.number}`]
+    const when = step.cause.kind === "call" ? [`Call ${step.number}`]
       : [`At ${ms(step.at_us)}`, ...origin(run, step, code)];
-    const mark = step.number === run.focus ? make("strong.fault", " The promise breaks here.")
+    const mark = step.panics ? make("strong.fault", " Your code panics here.")
+      : step.number === run.focus ? make("strong.fault", " The promise breaks here.")
       : step.is_reported && " The report shows this step.";
     head.replaceChildren(make("h2", make("b", subject), verb, value && typed(value)), make("p", when, ".", mark));
     const effects = merged(step.effects).map((effect) =>
@@ -80,7 +82,12 @@ const Step = (() => {
     if (step.runs_code && !step.effects.some(({ kind }) => kind === "send" || kind === "output"))
       effects.unshift([make("span.soft", "sends nothing")]);
     const prints = (step.prints ?? []).map((line) => [make("span.soft", "prints "), make("samp", line)]);
-    body.replaceChildren(...[...effects, ...prints].map((words) => make("li", words)));
+    const prevented = (step.prevented_prints ?? []).map((
+      line,
+    ) => [make("span.soft", "never gets to print "), make("del", make("samp", line))]);
+    // Whatever was printed came before the crash.
+    const crash = step.effects.at(-1)?.kind === "crash" ? effects.splice(-1) : [];
+    body.replaceChildren(...[...effects, ...prints, ...crash, ...prevented].map((words) => make("li", words)));
   }
 
   return { title, draw };

@@ -5,8 +5,9 @@
 //
 //   lanes, nodes    the names of all lanes, and the tracks of those that are nodes (tracks.js)
 //   steps           [{ number, row, lane, at_us, state_at, runs_code, is_reported, has_led_there,
-//                      cause, effects, prints, links }]
+//                      cause, effects, prints, prevented_prints, panics, links }]
 //                     row: in the diagram of a short run. lane: null for the world
+//                     Without lanes, each step is a call of a plain function
 //                     state_at: the event at which to read the tracks
 //                     cause and each effect: { kind, words, name, peer, other, sending, why_lost,
 //                       is_duplicate, tone, life }
@@ -27,20 +28,12 @@
 
   const code = Code.load(JSON.parse(find("code").textContent));
   const run = JSON.parse(find("run").textContent);
-  if (run.steps.length === 0 && code?.calls.length > 0) {
-    run.steps = code.calls.map(([number, words]) => ({ number, lane: null, cause: { kind: "call", words },
-      effects: [] })
-    );
-    run.last = run.steps.at(-1).number;
-    // The calls that only read a result come last, and say least.
-    const size = ({ number }) => code.steps[number]?.functions.flatMap(({ rows }) => rows).length ?? 0;
-    run.opening = code.panic_line ? run.last
-      : run.steps.reduce((most, step) => (size(step) >= size(most) ? step : most)).number;
-  }
   const isCut = run.lanes.length > 0 && (run.first_state_at >= 0 || run.last - run.steps.at(-1)?.number > 1);
   const note = [
     isCut
     && "The run is long, so this page has only the steps near the violation, the faults, and the steps of the report.",
+    run.lanes.length === 0 && run.steps.length < run.last
+    && `The test makes ${grouped(run.last)} calls, of which this page has ${grouped(run.steps.length)}.`,
     code?.note,
   ];
   Object.assign(find("note"), { textContent: note.filter(Boolean).join(" "), hidden: !note.some(Boolean) });
@@ -53,7 +46,7 @@
   const views = new Map([["all", { name: "All steps", has: () => true }]]);
   const offer = (id, name, has) => run.steps.some(has) && !run.steps.every(has) && views.set(id, { name, has });
   offer("led", "What led there", (step) => step.has_led_there);
-  offer("reported", "Steps of the report", (step) => step.is_reported);
+  offer("reported", "Steps of the report", (step) => step.is_reported && run.lanes.length > 0);
   const chooser = find("view");
   // The step that is shown, and those that the arrow keys go through.
   let current, shown;
@@ -66,7 +59,7 @@
     Lanes.draw(find("timeline"), run, shown);
   }
 
-  function show(step, isJump) {
+  function show(step, isJump, place) {
     if (!shown.includes(step)) useView("all");
     current = step;
     Lanes.select(find("timeline"), step, isJump);
@@ -74,6 +67,7 @@
     Code.draw(find("listing"), code, run, step, showStepsOfLine);
     State.draw(find("state"), run, step);
     find("middle").scrollTop = 0;
+    Code.reveal(find("listing"), code?.steps[step.number], place);
     find("place").textContent = step.row ? `Step ${step.row}` : `${grouped(step.number)} of ${grouped(run.last)}`;
     find("back").disabled = step === shown[0];
     find("next").disabled = step === shown.at(-1);
@@ -96,16 +90,14 @@
 
   function opening() {
     const step = run.step(run.opening);
-    if (!code || code.steps[step.number]) return step;
+    if (!code || code.steps[step.number] || run.lanes.length === 0) return step;
     const withCode = run.steps.filter(({ number }) => code.steps[number]);
     return withCode.findLast(({ number }) => number <= (run.focus ?? run.last)) ?? withCode[0] ?? step;
   }
 
   function followAddress() {
     const asked = new URLSearchParams(location.hash.slice(1));
-    show(run.step(Number(asked.get("step"))) ?? opening(), true);
-    Code.reveal(find("listing"), { line: asked.get("line") ?? (current === opening() && String(code?.panic_line)),
-      field: asked.get("field") });
+    show(run.step(Number(asked.get("step"))) ?? opening(), true, Object.fromEntries(asked));
   }
 
   function onKey(event) {

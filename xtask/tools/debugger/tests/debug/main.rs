@@ -16,6 +16,15 @@ use xtask::course::specimen;
 /// A clock that ignores the time in a message.
 const DEAF: (&str, &str) = ("self.tick(message.time, ", "self.tick(0, ");
 
+/// A clock that reveals its time before the sync, and prints after it.
+const HASTY: [(&str, &str); 2] = [
+    ("context.disk().sync();", ""),
+    (
+        "node: context.me() }));",
+        "node: context.me() }));\ncontext.disk().sync();\nlet late = 7;\nprintln!(\"synced {late}\");",
+    ),
+];
+
 /// A folder with one exercise.
 struct Planted {
     id: String,

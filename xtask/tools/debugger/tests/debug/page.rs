@@ -3,7 +3,7 @@
 use testkit::browser::{Browser, key};
 use testkit::js_tools::{ALL_RULES, assert_accessible, axe_source};
 
-use crate::{DEAF, Planted};
+use crate::{DEAF, HASTY, Planted};
 
 fn opened(planted: &Planted) -> Browser {
     let page = planted.page_of(&planted.id);
@@ -66,6 +66,58 @@ fn source_values_and_prints_stay_text() {
     browser.sees("#listing .note.value", "tag = \"</script><img");
     browser.sees("#did samp", "</script><img");
     assert_eq!(browser.count("#injected"), 0);
+    audit(&browser);
+}
+
+#[test]
+#[ignore = "push tier: needs Chromium and axe-core"]
+fn a_crash_is_marked_in_the_code_and_what_follows_it_has_not_happened() {
+    let planted = Planted::new("page-crash", "lamport_clock", &HASTY);
+    let browser = opened(&planted);
+    click(&browser, ".row:has(.cross) .spoken", "n");
+    browser.sees(".line.stopped", "context.output(");
+    browser.sees(".line.stopped", "╳ the node crashes here, right after it gives an output");
+    browser.sees(".line.ran", "writes to the disk");
+    browser.sees(".line.prevented", "does not happen: syncs the disk");
+    browser.sees(".line.prevented", "let late = 7;");
+    browser.sees("#did del", "synced 7");
+    browser.sees(".legend", "prevented by the crash");
+    assert!(!browser.text(".line.ran").contains("sync") && !browser.text(".note").contains("late"));
+    assert!(browser.is_in_sight(".stop"));
+    audit(&browser);
+
+    let step = browser.text("#place").replace("Step ", "");
+    let text = planted.debug("lamport_clock", &["--at", &step]).exits(0).stdout;
+    let (before, after) = text.split_once('╳').unwrap_or_else(|| panic!("{text}"));
+    assert!(before.contains("← writes to the disk") && after.contains("does not happen: syncs the disk"), "{text}");
+}
+
+#[test]
+#[ignore = "push tier: needs Chromium and axe-core"]
+fn a_page_opens_at_the_line_of_a_panic_and_has_the_state_from_before_it() {
+    let far_down = "std::hint::black_box(0);\n".repeat(60);
+    let bug = format!(
+        "context.set_timer((), 5);\n{far_down}let _ = message.time > 0\n&& vec![0][self.time as usize + 1]\n== 1;\n{}",
+        DEAF.0
+    );
+    let browser = opened(&Planted::new("page-panic", "lamport_clock", &[(DEAF.0, &bug)]));
+    browser.sees(".line.stopped", "&& vec![0]");
+    browser.sees(".line.stopped", "╳ your code panics here");
+    assert!(browser.is_in_sight(".stop"));
+    browser.sees(".note.prevented", "does not happen: sets a timer");
+    assert_eq!(browser.value("all('#state h3')[0].textContent"), "Before this handler");
+    audit(&browser);
+}
+
+#[test]
+#[ignore = "full tier: needs Chromium and axe-core"]
+fn a_page_opens_at_the_call_that_the_verdict_names_even_among_thousands() {
+    let browser = opened(&Planted::new("page-ring", "consistent_hashing", &[(".chain(&self.points[..start])", "")]));
+    let verdict = browser.text(".happened");
+    let key = verdict.split([' ', ',']).find(|word| word.starts_with("user:")).unwrap_or_else(|| panic!("{verdict}"));
+    browser.sees(".row.violation[aria-selected=true]", &format!("replicas({key:?}, 1) → []"));
+    browser.sees("#did", "returns []");
+    browser.sees(".left-out", "calls are left out");
     audit(&browser);
 }
 

@@ -71,18 +71,13 @@ impl Stories {
         }
     }
 
-    /// Writes the files of a check's story, and returns the path of the page.
+    /// Writes the files of a check's story, and returns the path of the page. If the report is of a short run, the
+    /// exports of the whole run stay beside it.
     ///
     /// # Errors
     ///
     /// A sentence that says what could not be written and why.
-    pub fn keep(&self, check: &str, story: &Story) -> Result<PathBuf, String> {
-        self.keep_with_report(check, story, &Report::default())
-    }
-
-    /// As [`keep`](Stories::keep). If the report is of a short run, only the page is replaced, and the files of
-    /// the whole run stay beside it.
-    pub(crate) fn keep_with_report(&self, check: &str, story: &Story, report: &Report) -> Result<PathBuf, String> {
+    pub(crate) fn keep(&self, check: &str, story: &Story, report: &Report) -> Result<PathBuf, String> {
         let folder = self.folder.join(story.exercise);
         let path = |ending: &str| folder.join(format!("{check}.{ending}"));
         let is_exported = !story.trace.events.is_empty() && export::is_small_enough(story.trace);
@@ -115,7 +110,7 @@ impl Stories {
         }
         let exports: Vec<(&str, String)> =
             EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
-        files.push(("html", stamp.put_on(&page::page_with_report(&Story { exports: &exports, ..*story }, report))));
+        files.push(("html", stamp.put_on(&page::page(&Story { exports: &exports, ..*story }, report))));
         files
     }
 }
@@ -168,7 +163,9 @@ mod tests {
         let scratch = Scratch::new("kept");
         let mut trace = Trace::new(["client"]);
         trace.note(0, Lane(0), Tone::Bad, "gives up");
-        let page = Stories::new(&scratch.0).keep("a_check", &story_of(&trace)).expect("the folder can be written");
+        let page = Stories::new(&scratch.0)
+            .keep("a_check", &story_of(&trace), &Report::default())
+            .expect("the folder can be written");
         assert_eq!(page, scratch.0.join("flaky_rpc/a_check.html"));
         let expected = ["a_check.html", "a_check.jsonl", "a_check.shiviz.log", "a_check.trace.json"];
         let mut names = scratch.names("flaky_rpc");
@@ -196,7 +193,7 @@ mod tests {
             trace.note(0, Lane(0), Tone::Bad, note);
             let mut report = Report::default();
             report.steps = steps;
-            stories.keep_with_report("a_check", &story_of(&trace), &report).expect("the folder can be written");
+            stories.keep("a_check", &story_of(&trace), &report).expect("the folder can be written");
         }
         let read = |ending| fs::read_to_string(scratch.0.join(format!("flaky_rpc/a_check.{ending}"))).unwrap();
         assert!(read("html").contains("step 1") && read("jsonl").contains("of the whole run"));
@@ -208,7 +205,7 @@ mod tests {
         let mut trace = Trace::new(["client"]);
         trace.note(0, Lane(0), Tone::Bad, "gives up");
         let stories = Stories { has_only_steps: true, ..Stories::new(&scratch.0) };
-        stories.keep("a_check", &story_of(&trace)).expect("the folder can be written");
+        stories.keep("a_check", &story_of(&trace), &Report::default()).expect("the folder can be written");
         assert_eq!(scratch.names("flaky_rpc"), ["a_check.steps.json"]);
     }
 
@@ -218,7 +215,9 @@ mod tests {
         let mut trace = Trace::new(["client"]);
         for more in [1, MAX_EVENTS] {
             (0..more).for_each(|_| _ = trace.note(0, Lane(0), Tone::Plain, "ticks"));
-            Stories::new(&scratch.0).keep("a_check", &story_of(&trace)).expect("the folder can be written");
+            Stories::new(&scratch.0)
+                .keep("a_check", &story_of(&trace), &Report::default())
+                .expect("the folder can be written");
         }
         assert_eq!(scratch.names("flaky_rpc"), ["a_check.html", "a_check.stamp.js", "a_check.steps.json"]);
     }
@@ -226,7 +225,9 @@ mod tests {
     #[test]
     fn where_there_was_no_run_nothing_is_exported() {
         let scratch = Scratch::new("no-run");
-        Stories::new(&scratch.0).keep("a_law", &story_of(&Trace::default())).expect("the folder can be written");
+        Stories::new(&scratch.0)
+            .keep("a_law", &story_of(&Trace::default()), &Report::default())
+            .expect("the folder can be written");
         assert_eq!(scratch.names("flaky_rpc"), ["a_law.html", "a_law.stamp.js", "a_law.steps.json"]);
     }
 
@@ -235,7 +236,7 @@ mod tests {
         let scratch = Scratch::new("half-written");
         scratch.write("flaky_rpc/a_check.html", "of an earlier run");
         scratch.write("flaky_rpc/a_check.steps.json/in the way", "");
-        assert!(Stories::new(&scratch.0).keep("a_check", &story_of(&Trace::default())).is_err());
+        assert!(Stories::new(&scratch.0).keep("a_check", &story_of(&Trace::default()), &Report::default()).is_err());
         assert_eq!(scratch.names("flaky_rpc"), ["a_check.steps.json"]);
     }
 
@@ -243,7 +244,8 @@ mod tests {
     fn a_folder_that_cannot_be_made_is_told_in_a_sentence() {
         let scratch = Scratch::new("refused");
         fs::write(scratch.0.join("taken"), "").expect("the temporary folder can be written");
-        let refused = Stories::new(scratch.0.join("taken")).keep("a_check", &story_of(&Trace::default()));
+        let refused =
+            Stories::new(scratch.0.join("taken")).keep("a_check", &story_of(&Trace::default()), &Report::default());
         let message = refused.expect_err("a file is no folder");
         assert!(message.starts_with("The page of this story could not be kept: "), "{message}");
         assert_eq!(scratch.names(""), ["taken"]);

@@ -327,7 +327,7 @@ fn save_story(
         because: &earlier_events(violation, trace),
     };
     report.debug_command = result.replay.as_ref().map(|token| format!("cargo xtask debug {token}"));
-    stories.keep_with_report(&result.name, &story, &report).map(|page| page.display().to_string())
+    stories.keep(&result.name, &story, &report).map(|page| page.display().to_string())
 }
 
 /// A result as the failure of a `#[test]` shows it. `printed` is what the learner's code has printed in that run.

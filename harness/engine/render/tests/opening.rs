@@ -21,23 +21,26 @@ fn failure(messages: u64, cause: u64, happened: &str) -> String {
         }
     }
     let focus = trace.note(messages * 1_000, Lane(0), Tone::Bad, "decides again");
-    page(&Story {
-        exercise: "toy",
-        promise: "There is one decision",
-        verdict: "broken",
-        happened,
-        expected: "one decision",
-        actual: "two",
-        schedule: &[],
-        entries_before: 0,
-        replay: "cargo xtask replay toy",
-        lesson: "cargo xtask lesson toy",
-        intervals: None,
-        exports: &[("JSON lines", "a_long_name_".repeat(6))],
-        trace: &trace,
-        focus: Some(focus),
-        because: &because,
-    })
+    page(
+        &Story {
+            exercise: "toy",
+            promise: "There is one decision",
+            verdict: "broken",
+            happened,
+            expected: "one decision",
+            actual: "two",
+            schedule: &[],
+            entries_before: 0,
+            replay: "cargo xtask replay toy",
+            lesson: "cargo xtask lesson toy",
+            intervals: None,
+            exports: &[("JSON lines", "a_long_name_".repeat(6))],
+            trace: &trace,
+            focus: Some(focus),
+            because: &because,
+        },
+        &Default::default(),
+    )
 }
 
 fn open(browser: &Browser, scratch: &Scratch, page: &str, (width, height): (u32, u32)) {

@@ -45,23 +45,26 @@ fn sizes(Flood { trace, cause, focus }: &Flood, kind: Focus) -> Vec<Drawing> {
 }
 
 fn page_of(trace: &Trace, focus: EventId) -> String {
-    page(&Story {
-        exercise: "toy",
-        promise: "A promise",
-        verdict: "broken",
-        happened: "",
-        expected: "",
-        actual: "",
-        schedule: &[],
-        entries_before: 0,
-        replay: "",
-        lesson: "",
-        intervals: None,
-        exports: &[],
-        trace,
-        focus: Some(focus),
-        because: &[],
-    })
+    page(
+        &Story {
+            exercise: "toy",
+            promise: "A promise",
+            verdict: "broken",
+            happened: "",
+            expected: "",
+            actual: "",
+            schedule: &[],
+            entries_before: 0,
+            replay: "",
+            lesson: "",
+            intervals: None,
+            exports: &[],
+            trace,
+            focus: Some(focus),
+            because: &[],
+        },
+        &Default::default(),
+    )
 }
 
 #[test]

@@ -75,7 +75,7 @@ struct Print<'a> {
     text: &'a str,
 }
 
-/// A whole run for `Inspector.load` of [`INSPECTOR_JS`](super::INSPECTOR_JS). It has no `<`, so it can be embedded in a
+/// A whole run for `Inspector.load` of `inspector.js`. It has no `<`, so it can be embedded in a
 /// `<script>`.
 ///
 /// States, timers and prints are in it if it was played [`during`](sim::inspect::during) an inspection.

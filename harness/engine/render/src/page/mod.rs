@@ -36,15 +36,6 @@ use self::run::Run;
 
 pub use self::json::run_json;
 
-/// The script that shows what the nodes of a [run](run_json) hold. The comment before `Inspector` says how it is used.
-pub const INSPECTOR_JS: &str = concat!(
-    include_str!("values.js"),
-    include_str!("shapes.js"),
-    include_str!("picture.js"),
-    include_str!("tracks.js"),
-    include_str!("inspector.js")
-);
-
 /// No page is larger than this.
 pub const MAX_BYTES: usize = 1_900_000;
 
@@ -89,7 +80,7 @@ pub struct Story<'a> {
 pub struct Report {
     /// The events of its diagram.
     pub events: BTreeSet<EventId>,
-    /// For a short run: the [diagram](crate::diagram::step_diagram) of its steps.
+    /// For a short run: the [diagram](crate::diagram::Steps::diagram) of its steps.
     pub steps: Option<Text>,
     /// For a short run: the events of each row.
     pub rows: Vec<Vec<EventId>>,
@@ -99,18 +90,8 @@ pub struct Report {
     pub debug_command: Option<String>,
 }
 
-/// The HTML of the page. The number of events is halved until the page fits [`MAX_BYTES`].
-pub fn page(story: &Story) -> String {
-    page_with_steps(story, None)
-}
-
-/// As [`page`], with the [diagram of the steps](crate::diagram::step_diagram) of a short run.
-pub fn page_with_steps(story: &Story, steps: Option<&Text>) -> String {
-    page_with_report(story, &Report { steps: steps.cloned(), ..Report::default() })
-}
-
-/// As [`page`]. The steps of the report are marked.
-pub fn page_with_report(story: &Story, report: &Report) -> String {
+/// The HTML of the page, on which the steps of the report are marked. The number of events is halved until the page fits [`MAX_BYTES`].
+pub fn page(story: &Story, report: &Report) -> String {
     let run = Run::of(story, report);
     let mut max_events = run::MAX_EVENTS;
     loop {
@@ -122,7 +103,7 @@ pub fn page_with_report(story: &Story, report: &Report) -> String {
     }
 }
 
-/// The steps of the [page](page_with_report), with the hits of the probes in the learner's code.
+/// The steps of the [`page`], with the hits of the probes in the learner's code.
 pub fn recording(story: &Story, report: &Report) -> Recording {
     Run::of(story, report).recording(report.steps.is_some())
 }

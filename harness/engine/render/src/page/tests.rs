@@ -75,19 +75,24 @@ fn the_verdict_can_be_read_without_scripts() {
     let (trace, focus) = retried();
     let schedule = ["the reply is lost".to_owned()];
     let exports = [("JSON lines", "x.jsonl".to_owned())];
-    let page = page(&Story { schedule: &schedule, entries_before: 7, exports: &exports, ..story(&trace, Some(focus)) });
+    let page = page(
+        &Story { schedule: &schedule, entries_before: 7, exports: &exports, ..story(&trace, Some(focus)) },
+        &Report::default(),
+    );
     let (markup, _) = page.split_once(RUN).unwrap();
     let verdict = ["<h1>A lost request is retried", "the call failed", "a receipt", "an error", "the reply is lost"];
     for words in verdict.iter().chain(&["had 7 entries", "xtask replay", "xtask lesson", "href=\"x.jsonl\""]) {
         assert!(markup.contains(words), "{words}");
     }
-    assert!(super::page(&Story { verdict: "undecided", ..story(&trace, None) }).contains(UNDECIDED));
+    assert!(
+        super::page(&Story { verdict: "undecided", ..story(&trace, None) }, &Report::default()).contains(UNDECIDED)
+    );
 }
 
 #[test]
 fn each_event_of_async_code_is_a_step_and_a_message_links_both_of_its_ends() {
     let (trace, focus) = retried();
-    let run = run_of(&page(&story(&trace, Some(focus))));
+    let run = run_of(&page(&story(&trace, Some(focus)), &Report::default()));
     assert_eq!(column(&run, "/cause/kind"), json!(["send", "message", "send", "note", "note"]));
     assert_eq!(
         [&run["steps"][0]["effects"][0]["other"], &run["steps"][1]["cause"]["other"]],
@@ -105,7 +110,7 @@ fn a_page_opens_at_a_step_of_the_report_in_which_code_has_run() {
     let deadline = trace.insert_missed_deadline(2_000_000, Lane(1), "time is up");
     let arrival = trace.events.iter().position(|event| matches!(event.kind, sim::Kind::Receive { .. })).unwrap();
     let report = Report { events: [EventId(arrival as u32)].into(), has_a_remark: true, ..Report::default() };
-    let run = run_of(&page_with_report(&story(&trace, Some(deadline)), &report));
+    let run = run_of(&page(&story(&trace, Some(deadline)), &report));
     let opening = &run["steps"][run["opening"].as_u64().unwrap() as usize - 1];
     assert_eq!([&opening["runs_code"], &opening["is_reported"]], [true, true]);
     assert_eq!(opening["cause"]["kind"], "message");
@@ -117,7 +122,7 @@ fn a_page_opens_at_a_step_of_the_report_in_which_code_has_run() {
 fn no_band_is_drawn_where_messages_still_cross() {
     let partition = Fault::Partition { side: vec![sim::NodeId::new(1)], span: sim::fault::Span::new(1, 40) };
     let trace = inspect::during(|| voting_with(3, &[partition]));
-    let links = column(&run_of(&page(&story(&trace, None))), "/links");
+    let links = column(&run_of(&page(&story(&trace, None), &Report::default())), "/links");
     let first = links.as_array().unwrap().iter().find(|it| !it.is_null());
     assert_eq!(first, Some(&json!({ "torn": [], "says": "all links down except: n1–n3" })));
 }
@@ -149,7 +154,7 @@ fn calls_are_steps_with_their_results_and_prints_and_the_named_one_is_the_focus(
 fn a_partition_tears_the_gap_between_its_sides() {
     let partition = Fault::Partition { side: vec![sim::NodeId::new(0)], span: sim::fault::Span::new(1, 40) };
     let trace = inspect::during(|| voting_with(3, &[partition]));
-    let links = column(&run_of(&page(&story(&trace, None))), "/links");
+    let links = column(&run_of(&page(&story(&trace, None), &Report::default())), "/links");
     let links = Vec::from_iter(links.as_array().unwrap().iter().filter(|it| !it.is_null()));
     assert_eq!(links, [&json!({ "torn": [0], "says": "partition" }), &json!({ "torn": [], "says": "heals" })]);
 }
@@ -185,7 +190,7 @@ fn nothing_that_a_learners_code_says_becomes_html() {
         focus: Some(focus),
         because: &[],
     };
-    let page = page(&content);
+    let page = page(&content, &Report::default());
     assert_eq!(run_of(&page)["lanes"][0], evil);
     // Only a `<` could end the element of the JSON.
     let (markup, scripts) = page.split_once(RUN).expect("there is a run");
@@ -199,7 +204,7 @@ fn nothing_that_a_learners_code_says_becomes_html() {
 #[test]
 fn a_page_needs_nothing_from_elsewhere() {
     let (trace, focus) = cluster(5);
-    let page = page(&story(&trace, Some(focus)));
+    let page = page(&story(&trace, Some(focus)), &Report::default());
     // The name of SVG's namespace is no address.
     let page = page.replace("http://www.w3.org/2000/svg", "");
     for from_elsewhere in ["http:", "https:", "src=", "fetch(", "<link", "@import", "url("] {
@@ -214,23 +219,30 @@ fn whatever_happens_gives_a_page() {
     for seed in 0..150 {
         let trace = random(seed);
         let focus = (seed % 2 == 0).then_some(EventId(trace.events.len() as u32 / 2));
-        let page = page(&story(&trace, focus));
+        let page = page(&story(&trace, focus), &Report::default());
         assert_eq!(run_of(&page)["focus"].is_number(), focus.is_some(), "seed {seed}");
-        assert_eq!(page, super::page(&story(&trace, focus)), "seed {seed}: the same run, the same page");
+        assert_eq!(
+            page,
+            super::page(&story(&trace, focus), &Report::default()),
+            "seed {seed}: the same run, the same page"
+        );
     }
-    assert_eq!(run_of(&page(&story(&Trace::default(), Some(EventId(0)))))["steps"], json!([]));
+    assert_eq!(run_of(&page(&story(&Trace::default(), Some(EventId(0))), &Report::default()))["steps"], json!([]));
 }
 
 #[test]
 fn two_thousand_events_of_twenty_five_nodes_are_all_there() {
     let (trace, focus) = long(1_000, "gossip about something");
-    assert_eq!(run_of(&page(&story(&trace, Some(focus))))["steps"].as_array().unwrap().len(), 2_001);
+    assert_eq!(
+        run_of(&page(&story(&trace, Some(focus)), &Report::default()))["steps"].as_array().unwrap().len(),
+        2_001
+    );
 }
 
 #[test]
 fn a_page_that_would_be_too_large_keeps_its_end_and_the_steps_of_the_report() {
     let (trace, focus) = long(20_000, &"words ".repeat(60));
-    let page = page(&Story { because: &[EventId(4)], ..story(&trace, Some(focus)) });
+    let page = page(&Story { because: &[EventId(4)], ..story(&trace, Some(focus)) }, &Report::default());
     assert!(page.len() < MAX_BYTES, "{} bytes", page.len());
     let run = run_of(&page);
     let numbers = column(&run, "/number");

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use explore::shrink::shorter_lists;
 use explore::{Evidence, Verdict, Violation};
 use harness::NodeId;
 use proptest::prelude::*;
@@ -19,6 +20,9 @@ pub const REPLICAS: usize = 5;
 
 /// The number of replicas in most scripts. With fewer replicas, each hears more of the others.
 const FEW: usize = 3;
+
+/// The most changes that the contracts allow one replica to make.
+pub const MAX_CHANGES: u64 = 5_000;
 
 /// A step of a script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,6 +75,40 @@ impl<C: Abridge + fmt::Display> fmt::Display for StepList<C> {
             Step::Join { into, from } => into.max(from) < FEW,
         });
         write!(out, "{} copies, and then: {}", if are_few { "three" } else { "five" }, steps.join("; "))
+    }
+}
+
+impl<C: Clone> StepList<C> {
+    /// The scripts that shrinking tries: first those with fewer steps, then those in which an earlier replica takes
+    /// over the steps of a later one.
+    pub fn simpler(&self) -> Vec<Self> {
+        let shorter = shorter_lists(&self.0);
+        // The script has a single step, or is too long to be tried again and again.
+        if shorter.is_empty() {
+            return Vec::new();
+        }
+        let pairs = (0..REPLICAS).rev().flat_map(|old| (0..old).map(move |new| (old, new)));
+        shorter.into_iter().map(StepList).chain(pairs.filter_map(|(old, new)| self.renamed(old, new))).collect()
+    }
+
+    /// The script in which `new` takes the steps of `old`; `None` if there are none, or too many for one replica.
+    fn renamed(&self, old: usize, new: usize) -> Option<Self> {
+        let has_steps = self.0.iter().any(|step| match *step {
+            Step::Change { replica, .. } => replica == old,
+            Step::Join { into, from } => into == old || from == old,
+        });
+        let rename = |replica| if replica == old { new } else { replica };
+        let steps = self.0.iter().cloned().filter_map(|step| match step {
+            Step::Change { replica, change, times } => Some(Step::Change { replica: rename(replica), change, times }),
+            Step::Join { into, from } if rename(into) == rename(from) => None,
+            Step::Join { into, from } => Some(Step::Join { into: rename(into), from: rename(from) }),
+        });
+        let steps = Vec::from_iter(steps);
+        let changes = steps.iter().map(|step| match *step {
+            Step::Change { replica, times, .. } if replica == new => times,
+            _ => 0,
+        });
+        (has_steps && !steps.is_empty() && changes.sum::<u64>() <= MAX_CHANGES).then_some(StepList(steps))
     }
 }
 
@@ -347,6 +385,20 @@ mod tests {
             StepList((3..=9).chain([11, 12]).map(step).collect()).to_string(),
             "three copies, and then: (1) n1: add 3; (2) n1: add 4; and so on up to (7) n1: add 9; (8) n1: add 11; (9) n1: add 12"
         );
+    }
+
+    /// Tokens refer to these scripts by their position.
+    #[test]
+    fn a_simpler_script_has_fewer_steps_or_earlier_replicas() {
+        let change = |replica, times| Step::Change { replica, change: Add(7), times };
+        let texts = |steps| Vec::from_iter(StepList(steps).simpler().iter().map(StepList::to_string));
+        let expected = ["(1) n1 joins n5", "(1) n5: add 7", "(1) n1: add 7", "(1) n2: add 7; (2) n1 joins n2"];
+        assert_eq!(
+            texts(vec![change(2, 1), Step::Join { into: 0, from: 2 }]),
+            expected.map(|steps| format!("three copies, and then: {steps}"))
+        );
+        assert_eq!(texts(vec![change(0, MAX_CHANGES - 1), change(1, 1)]).len(), 3);
+        assert_eq!(texts(vec![change(0, MAX_CHANGES), change(1, 1)]).len(), 2, "n1 can't make one more change");
     }
 
     /// Plays with sets of numbers, which grow; `join` is how they are joined.

@@ -17,7 +17,7 @@ use std::fmt;
 use proptest::strategy::Strategy;
 
 use super::bound_promise::BoundPromise;
-use super::values::{self, Draw, ValueRule};
+use super::values::{self, Draw, Simpler, ValueRule};
 use crate::promise::numbering::{Depth, Numbering, Row};
 use crate::promise::released::Released;
 
@@ -31,10 +31,12 @@ pub struct ValueCheck {
     testing: Option<&'static str>,
     scenarios: Vec<ValueScenario>,
     released: Released,
+    /// A [`Simpler`] for each type of value in the table that has one.
+    simpler: Vec<Box<dyn Any>>,
 }
 
-/// Makes the check from the scenarios that test its promise, and from their generators.
-type Build = dyn FnOnce(Numbering, Vec<Box<dyn Any>>) -> BoundPromise;
+/// Makes the check from the scenarios that test its promise, their generators, and [`ValueCheck::simpler`].
+type Build = dyn FnOnce(Numbering, Vec<Box<dyn Any>>, &[Box<dyn Any>]) -> BoundPromise;
 
 struct ValueScenario {
     promise: &'static str,
@@ -63,8 +65,9 @@ where
             .downcast()
             .unwrap_or_else(|_| panic!("each scenario that tests `{name}` must draw a {}", type_name::<V>()))
     };
-    let build = move |numbering, draws: Vec<_>| {
-        values::check(name, subject, rule, needs, numbering, draws.into_iter().map(typed).collect())
+    let build = move |numbering, draws: Vec<_>, simpler: &[Box<dyn Any>]| {
+        let simpler = simpler.iter().find_map(|it| it.downcast_ref::<Simpler<V>>().copied()).unwrap_or(|_| Vec::new());
+        values::check(name, subject, rule, needs, numbering, draws.into_iter().map(typed).collect(), simpler)
     };
     ValueCheck {
         name,
@@ -72,6 +75,7 @@ where
         testing: Some(name),
         scenarios: Vec::new(),
         released: Released::default(),
+        simpler: Vec::new(),
     }
 }
 
@@ -89,6 +93,19 @@ pub fn with_released_runs(mut table: Vec<ValueCheck>, file: &'static str) -> Vec
     table
 }
 
+/// Shrinks the table's failing values of type `V` further than their strategies can. A value that is written out is not
+/// shrunk at all without this.
+///
+/// `simpler` lists values that are a little simpler than the given one, most often with
+/// [`shorter_lists`](explore::shrink::shorter_lists). Right code must pass each of them. A token refers to them by
+/// their position, so the list must not change once it is released.
+pub fn with_shrinking<V: 'static>(mut table: Vec<ValueCheck>, simpler: Simpler<V>) -> Vec<ValueCheck> {
+    for check in &mut table {
+        check.simpler.push(Box::new(simpler));
+    }
+    table
+}
+
 /// The checks of a table, for [`Exercise::new`](super::Exercise::new).
 ///
 /// # Panics
@@ -96,9 +113,9 @@ pub fn with_released_runs(mut table: Vec<ValueCheck>, file: &'static str) -> Vec
 /// If a scenario tests a promise that the table does not have, or draws values of another type than its rule takes.
 pub fn checks(mut table: Vec<ValueCheck>) -> Vec<BoundPromise> {
     let mut left: Vec<_> = table.iter_mut().flat_map(|check| std::mem::take(&mut check.scenarios)).collect();
-    let build = |ValueCheck { name, build, released, .. }| {
+    let build = |ValueCheck { name, build, released, simpler, .. }| {
         let (rows, draws) = left.extract_if(.., |it| it.promise == name).map(|it| (it.row, it.draw)).unzip();
-        build(Numbering::new(name, rows, released, &[]), draws)
+        build(Numbering::new(name, rows, released, &[]), draws, &simpler)
     };
     let checks = table.into_iter().map(build).collect();
     assert!(left.is_empty(), "a check is testing `{}`, which is no promise", left[0].promise);

@@ -15,6 +15,9 @@ use crate::promise::runs::{PromiseRuns, ScenarioProbe};
 /// Tests the code `S` with one value, and may count evidence.
 pub(crate) type ValueRule<S, V> = fn(&S, &V, &mut Evidence) -> Verdict;
 
+/// See [`Property::simpler`].
+pub(crate) type Simpler<V> = fn(&V) -> Vec<V>;
+
 pub(super) type Draw<V> = Box<dyn Fn(u64) -> BoxedStrategy<V> + Send + Sync>;
 
 /// The check of a promise whose scenarios have this numbering and these generators.
@@ -25,13 +28,14 @@ pub(super) fn check<S, V>(
     needs: &'static [&'static str],
     numbering: Numbering,
     draws: Vec<Draw<V>>,
+    simpler: Simpler<V>,
 ) -> BoundPromise
 where
     S: Send + Sync + 'static,
     V: fmt::Debug + fmt::Display + 'static,
 {
     let numbering = Arc::new(numbering);
-    let property = Scenarios { subject, rule, needs, numbering: numbering.clone(), draws };
+    let property = Scenarios { subject, rule, needs, numbering: numbering.clone(), draws, simpler };
     BoundPromise::of(name, Arc::new(Values { name, numbering, property }), Vec::new())
 }
 
@@ -42,6 +46,7 @@ struct Scenarios<S, V> {
     needs: &'static [&'static str],
     numbering: Arc<Numbering>,
     draws: Vec<Draw<V>>,
+    simpler: Simpler<V>,
 }
 
 impl<S, V: fmt::Debug + fmt::Display> Property for Scenarios<S, V> {
@@ -59,6 +64,10 @@ impl<S, V: fmt::Debug + fmt::Display> Property for Scenarios<S, V> {
 
     fn describe(&self, value: &V) -> String {
         value.to_string()
+    }
+
+    fn simpler(&self, value: &V) -> Vec<V> {
+        (self.simpler)(value)
     }
 
     fn needs(&self) -> &[&'static str] {

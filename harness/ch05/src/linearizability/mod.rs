@@ -29,6 +29,7 @@ use scenarios::long::{self, MEDIUM, SHORT, narrow_width, style};
 use scenarios::patterns::Relay;
 use scenarios::{by_hand, linearizable, one_trace};
 use world::CallChecker;
+use world::history::{Case, History};
 
 pub use contract::{
     Action, Checker, MAX_AT_ONCE, MAX_AT_ONCE_IF_LONG, MAX_OPERATIONS, MAX_OPERATIONS_IF_WIDE, MIN_STEPS, Operation,
@@ -52,6 +53,8 @@ pub fn serve<C: Checker>() -> Box<dyn Service> {
 
 fn with(checker: CallChecker) -> Exercise {
     let table = value_table::with_released_runs(table(checker), include_str!("released_runs.txt"));
+    let table = value_table::with_shrinking(table, History::simpler);
+    let table = value_table::with_shrinking(table, Case::simpler);
     Exercise::new("ch05", "linearizability", value_table::checks(table))
         .with_ungraded(move |request| ungraded::serve(checker, request))
 }

@@ -42,7 +42,7 @@ use scenarios::crashes::{self, ConcurrentChanges, concurrent_changes};
 use scenarios::limits::{self, Hidden};
 use scenarios::scripts::{Direction, both_ways, nearly_equal, upwards};
 use scenarios::{idle, network, scripts, small};
-use world::{By, Counting, Play};
+use world::{By, Counting, Play, StepList};
 
 pub use contract::{
     Answer, Counters, GrowOnly, LAST_FAULT_MS, MAX_CHANGES, MAX_CRASHES, MAX_RUN_MS, Request, UpAndDown,
@@ -82,7 +82,8 @@ fn nodes<N: Counters>(configs: Vec<()>) -> Local<Counting, N> {
 /// Assembles the exercise. `plays` run a script on the growing counter and on the one that goes up and down.
 fn with(plays: [Play; 2], nodes: Nodes<Counting>) -> Exercise {
     let released = include_str!("released_runs.txt");
-    let laws = value_table::checks(value_table::with_released_runs(data_type_table(plays), released));
+    let laws = value_table::with_shrinking(data_type_table(plays), StepList::simpler);
+    let laws = value_table::checks(value_table::with_released_runs(laws, released));
     let table = with_released_runs(node_table(nodes), released);
     Exercise::from_node_table("ch06", "counters", nodes, table, world::playground()).beginning_with(laws)
 }

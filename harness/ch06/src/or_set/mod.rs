@@ -42,7 +42,7 @@ use scenarios::guests::{ADD_THEN_REMOVE, CHANGES, any_change, four_changes};
 use scenarios::modifiers::{then_idle, with_clocks_reset, with_reads};
 use scenarios::rounds::any_rounds;
 use scenarios::{crashes, disks, late_changes, limits, network, scripts, small, walks};
-use world::{Change, Listing, Play};
+use world::{Change, Listing, Play, StepList};
 
 pub use contract::{
     Answer, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, GuestList, LAST_FAULT_MS, MAX_CHANGES, MAX_CRASHES,
@@ -82,7 +82,8 @@ fn nodes<N: GuestList>(configs: Vec<()>) -> Local<Listing, N> {
 
 fn with(play: Play, nodes: Nodes<Listing>) -> Exercise {
     let released = include_str!("released_runs.txt");
-    let laws = value_table::checks(value_table::with_released_runs(data_type_table(play), released));
+    let laws = value_table::with_shrinking(data_type_table(play), StepList::simpler);
+    let laws = value_table::checks(value_table::with_released_runs(laws, released));
     let table = with_released_runs(node_table(nodes), released);
     Exercise::from_node_table("ch06", "or_set", nodes, table, world::playground()).beginning_with(laws)
 }

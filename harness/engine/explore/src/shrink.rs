@@ -6,6 +6,7 @@
 //! take effect.
 
 use std::collections::BTreeSet;
+use std::iter::successors;
 
 use sim::digest::digest;
 
@@ -41,9 +42,31 @@ pub fn shrink(len: usize, mut fails: impl FnMut(&[usize]) -> bool) -> Vec<usize>
     }
 }
 
+/// A longer list tests a limit, so its failure needs most of it, and each try would be slow.
+const MAX_SHORTENED_LEN: usize = 64;
+
+/// The list without one of its halves, then without one of its quarters, and so on down to single items. None of the
+/// results is empty, and a very long list has none. This is meant for [`Property::simpler`](crate::property::Property),
+/// so tokens rely on the order.
+pub fn shorter_lists<T: Clone>(list: &[T]) -> Vec<Vec<T>> {
+    if !(2..=MAX_SHORTENED_LEN).contains(&list.len()) {
+        return Vec::new();
+    }
+    let pieces = successors(Some(list.len() / 2), |piece| (*piece > 1).then_some(piece / 2));
+    let without = |start: usize, piece: usize| [&list[..start], &list[list.len().min(start + piece)..]].concat();
+    pieces.flat_map(|piece| (0..list.len()).step_by(piece).map(move |start| without(start, piece))).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn shorter_lists_lack_large_pieces_first_and_are_never_empty() {
+        let texts = |text: &str| Vec::from_iter(shorter_lists(text.as_bytes()).into_iter().flat_map(String::from_utf8));
+        assert_eq!(texts("abcde"), ["cde", "abe", "abcd", "bcde", "acde", "abde", "abce", "abcd"]);
+        assert!(texts("a").is_empty() && texts(&"a".repeat(MAX_SHORTENED_LEN + 1)).is_empty());
+    }
 
     #[test]
     fn what_is_left_is_what_is_needed() {

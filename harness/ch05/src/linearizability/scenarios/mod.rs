@@ -24,16 +24,13 @@ pub mod variations;
 use proptest::strategy::{BoxedStrategy, Just};
 
 use super::contract::MAX_AT_ONCE;
-use super::world::history::{Case, History};
+use super::world::history::{Case, History, MAX_SHORT};
 use bursts::bursts;
 use general::{Style, general};
 use histories::{Kind, at_once, random_histories};
 use operations::case;
 use patterns::{Relay, relay};
 use variations::varied;
-
-/// The most operations of a short history.
-const MAX_SHORT: usize = 20;
 
 /// Many operations overlap, and some are equal. Finds checkers that take the first one that fits, and never backtrack.
 pub fn traps(index: u64) -> BoxedStrategy<History> {

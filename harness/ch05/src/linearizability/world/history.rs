@@ -3,8 +3,13 @@
 
 use std::fmt;
 
+use explore::shrink::shorter_lists;
+
 use super::drawing;
 use crate::linearizability::contract::{Action, Operation, Outcome};
+
+/// The most operations of a short history.
+pub const MAX_SHORT: usize = 20;
 
 /// A history, in the order of its calls.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,6 +52,14 @@ impl History {
         at_its_call.max().unwrap_or(0)
     }
 
+    /// The histories that shrinking tries, each with fewer operations. A long one has none, because each takes a search.
+    pub fn simpler(&self) -> Vec<History> {
+        if self.0.len() > MAX_SHORT {
+            return Vec::new();
+        }
+        shorter_lists(&self.0).into_iter().map(History).collect()
+    }
+
     /// About how many steps a full search may take: `n * c * 2^c` in the contract's words.
     pub fn effort(&self) -> u64 {
         let width = self.width();
@@ -61,6 +74,13 @@ pub struct Case {
     pub history: History,
     /// Earlier histories, each with its number of steps if it gets too few.
     pub before: Vec<(History, Option<u64>)>,
+}
+
+impl Case {
+    /// The cases that shrinking tries. Their earlier histories stay as they are.
+    pub fn simpler(&self) -> Vec<Case> {
+        self.history.simpler().into_iter().map(|history| Case { history, before: self.before.clone() }).collect()
+    }
 }
 
 impl fmt::Display for Case {

@@ -9,14 +9,11 @@ use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 
 use crate::counters::world::{By, StepList};
-use crate::joins::{self, Step};
+use crate::joins::{self, MAX_CHANGES, Step};
 
 /// A large change. A script has at most 25 steps that count, and 25 such changes fit in 63 bits, with room left for
 /// small changes.
 const LARGE: i64 = 1 << 58;
-
-/// The most changes that the contract allows one replica to make.
-const MAX_CHANGES: u64 = 5_000;
 
 /// The direction in which a script counts.
 #[derive(Clone, Copy)]

@@ -6,11 +6,8 @@
 use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 
-use crate::joins::{self, Step};
+use crate::joins::{self, MAX_CHANGES, Step};
 use crate::or_set::world::{Change, Crowd, ODD_NAMES, StepList};
-
-/// The most changes that the contract allows one replica to make.
-const MAX_CHANGES: u64 = 5_000;
 
 type Steps = Vec<Step<Change>>;
 
@@ -27,7 +24,7 @@ pub fn any(index: u64) -> BoxedStrategy<StepList> {
 pub fn shortest(index: u64) -> Just<StepList> {
     let opening = [add(0, "ann"), join(1, 0)];
     let mut scripts = with_each_sequel(&opening);
-    // Scripts are not shrunk, and most learners fail the first. So it has only the join that it needs.
+    // Most learners fail the first script, so it has only the join that it needs.
     scripts[0] = [&opening[..], &sequels()[0], &[join(0, 1)]].concat();
     let all_add = (0..5).map(|replica| add(replica, "ann")).chain((0..4).map(|other| join(4, other)));
     let others_leave = (0..4).flat_map(|other| [remove(other, "ann"), join(4, other)]);

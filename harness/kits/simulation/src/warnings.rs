@@ -1,6 +1,7 @@
 //! What the runs show on the side: signs of a mistake that break no promise. A pass lists them.
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::hash::Hash;
 
@@ -14,7 +15,8 @@ use sim::digest::digest;
 /// ends when the `Debug` texts of their nodes have so many bytes.
 const AUDITED_BYTES: usize = 500_000;
 
-/// Without faults, an exchange of messages is endless if it goes on for this long after the last request and the last timer.
+/// Without faults, an exchange of messages looks endless if it goes on for this long after the last request, the last
+/// timer and the last new output.
 const ENDLESS_MS: u64 = 400;
 
 /// A message that was sent this shortly before the end of a run shows that its exchange was still going on.
@@ -83,7 +85,7 @@ impl Warnings {
             self.endless_senders.replace(self.senders_without_end(history));
             if let (senders @ [_, ..], Some(announce)) = (&self.endless_senders.borrow()[..], self.on_endless.get()) {
                 announce(&format!(
-                    "the messages of {} do not end, so this test may take long.",
+                    "{} kept sending until the end of a run, so this test may take long.",
                     list_in_words(senders)
                 ));
             }
@@ -109,7 +111,7 @@ impl Warnings {
         let last_request = history.facts.iter().rfind(|it| matches!(it.fact, Fact::Request(_)));
         let last_cause_ms = last_request.map_or(0, |it| it.at_ms()).max(self.last_timer_ms.get());
         let end_ms = history.run.end_ms;
-        if end_ms < last_cause_ms + ENDLESS_MS {
+        if end_ms < last_cause_ms + ENDLESS_MS || end_ms < last_new_output_ms(history) + ENDLESS_MS {
             return Vec::new();
         }
         let last_sends = history.sends.iter().rev().take_while(|it| it.at_us / 1_000 + STILL_GOING_MS >= end_ms);
@@ -155,13 +157,23 @@ impl Warnings {
         let senders = self.endless_senders.borrow();
         (!senders.is_empty()).then(|| {
             format!(
-                "The messages of {} never ended. They went on at the end of a run without faults, more than {} ms after \
-                 the last request and the last timer. Look for a reply that gets a reply.",
+                "In a run without faults, {} kept sending until the end, more than {} ms after the last request, timer \
+                 and new output. Unless that is a backlog, look for a reply that gets a reply.",
                 list_in_words(&senders),
                 thousands(ENDLESS_MS)
             )
         })
     }
+}
+
+/// When a node last output something for the first time. Nodes that still do that are working off a backlog.
+fn last_new_output_ms<X: Workload>(history: &History<X>) -> u64 {
+    let mut earlier = BTreeSet::new();
+    let new_outputs = history.facts.iter().filter(|it| match &it.fact {
+        Fact::Output(output) => earlier.insert((it.node, output.to_string())),
+        _ => false,
+    });
+    new_outputs.map(|it| it.at_ms()).max().unwrap_or(0)
 }
 
 /// `None` if the user's `Debug` panics, which is not a failure of the run.

@@ -16,6 +16,8 @@ enum Mistake {
     SecondAnswer,
     RepeatedAnswer,
     PingPong,
+    /// No mistake: the first request begins a long exchange, in which each message leads to a new output.
+    Backlog,
 }
 
 #[derive(Clone, Debug)]
@@ -48,7 +50,7 @@ impl Process for Node {
         match context.config() {
             Mistake::SecondAnswer => context.output((id, false)),
             Mistake::RepeatedAnswer => context.output((id, true)),
-            Mistake::PingPong if self.requests > 1 => {}
+            Mistake::PingPong | Mistake::Backlog if self.requests > 1 => {}
             _ => context.broadcast(id),
         }
     }
@@ -57,6 +59,10 @@ impl Process for Node {
         match context.config() {
             Mistake::Unhashed => _ = self.heard.insert(id, from),
             Mistake::PingPong => context.send(from, id),
+            Mistake::Backlog if id < 100_000 => {
+                context.output((id, false));
+                context.send(from, id + 1);
+            }
             _ => {}
         }
     }
@@ -94,7 +100,7 @@ fn one_answer_forbids_a_second_answer_only_if_it_differs() {
 #[test]
 fn a_failure_has_the_warning_about_messages_without_end() {
     let is_small = |state: &State<Node>| state.requests().count() < 12;
-    assert_fails(nodes(Mistake::PingPong).runs(1).always("Few requests", is_small), &["n1 and n2 never ended"]);
+    assert_fails(nodes(Mistake::PingPong).runs(1).always("Few requests", is_small), &["n1 and n2 kept sending"]);
 }
 
 #[test]
@@ -124,17 +130,19 @@ fn passes_with_warnings() {
     linearizable(Mistake::SecondAnswer).check();
     counted(Mistake::PingPong).runs(1).check();
     counted(Mistake::Unhashed).check();
+    counted(Mistake::Backlog).runs(1).check();
 }
 
 #[test]
 fn a_pass_warns_of_each_likely_mistake_and_of_nothing_else() {
     let (has_passed, text) = run("--ignored --exact accidents::passes_with_warnings");
     let passes = Vec::from_iter(text.split("no violation was found").skip(1));
-    assert!(has_passed && passes.len() == 5 && !passes[0].contains("warning:"), "{text}");
+    assert!(has_passed && passes.len() == 6, "{text}");
+    assert!(!passes[0].contains("warning:") && !passes[5].contains("warning:"), "{text}");
     let warnings = [
         "no promise that could break",
         "answered with (1, true), and then with (1, false)",
-        "The messages of n1 and n2 never ended",
+        "n1 and n2 kept sending until the end, more than 400 ms",
         "`Hash` misses a change of `heard`",
     ];
     for (pass, warning) in passes[1..].iter().zip(warnings) {
@@ -143,5 +151,5 @@ fn a_pass_warns_of_each_likely_mistake_and_of_nothing_else() {
         let mut lines = pass.lines().skip_while(|line| !line.contains("warning:")).take(3);
         assert!(lines.all(|line| line.len() <= 100), "{pass}");
     }
-    assert!(passes[2].contains("the messages of n1 and n2 do not end"), "it is said before the next pass: {text}");
+    assert!(passes[2].contains("so this test may take long"), "it is said before the next pass: {text}");
 }

@@ -311,7 +311,9 @@ fn a_test_with_faults_tells_the_short_run_unless_it_asks_for_the_whole() {
     };
     let short = story(Sim::new(exercise::<false>(), 3));
     assert!(short.contains("all 8 steps are needed") && !short.contains("Heartbeat"), "{short}");
-    assert!(story(Sim::new(exercise::<false>(), 3).with_whole_story()).contains("Heartbeat"));
+    assert!(short.contains("its values, times and faults may differ"), "{short}");
+    let whole = story(Sim::new(exercise::<false>(), 3).with_whole_story());
+    assert!(whole.contains("Heartbeat") && !whole.contains("may differ"), "{whole}");
 }
 
 #[test]

@@ -26,6 +26,9 @@ use crate::tell::{self, CheckRun, Medium};
 const BY_HAND: &str =
     "This test makes requests by hand. Correct code may fail too if the contract does not allow them.\n";
 
+/// A short run renumbers the requests and moves the steps in time, which may take a pause.
+const SHORTENED: &str = "This run is a simpler form of your test's, so its values, times and faults may differ.\n";
+
 /// Nodes of your own in a simulated world. Time is virtual, and passes only when the test says so. The same test with
 /// the same seed always makes the same run.
 ///
@@ -395,6 +398,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             result = tell::with_short_story(result, &context, short).result;
         }
         result.replay = None;
+        let shortened = if short.is_some() { SHORTENED } else { "" };
         let replay =
             if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };
         let has_requests = self.script.moves.iter().any(|(_, made)| matches!(**made, TestMove::Request(..)));
@@ -403,7 +407,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             .excess()
             .map_or_else(String::new, |excess| format!("Correct code may fail this test, because {excess}.\n"));
         let story = tell::with_replay_command(&result, "", "", X::IS_PROJECT);
-        format!("{}\n{story}{caution}{excess}{replay}", sanitize(&self.titles.of(promise)))
+        format!("{}\n{story}{caution}{excess}{shortened}{replay}", sanitize(&self.titles.of(promise)))
     }
 }
 

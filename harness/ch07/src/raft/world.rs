@@ -11,7 +11,7 @@ use std::fmt;
 use explore::Violation;
 use harness::processes::{Fact, History, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
 use harness::short_run::Stages;
-use harness::{NodeId, panics, short_run};
+use harness::{NodeId, panics};
 use serde::{Deserialize, Serialize};
 use sim::picture::{Cell, Colour, Part};
 use sim::{Protocol, Tone};
@@ -242,7 +242,7 @@ impl Workload for Consensus {
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::raft());
 
     fn renumber(commands: &mut [Command]) {
-        short_run::lower(commands.iter_mut().map(|Command(number)| number));
+        number_as_in_a_play(commands);
     }
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
@@ -284,6 +284,14 @@ pub fn max_messages(end_ms: u64) -> u64 {
 pub fn next<X: Elected>(history: &History<X>) -> Command {
     let last = history.last_request(X::command);
     Command(last.map_or(0, |Command(last)| last + 1))
+}
+
+/// Numbers commands from 0, in the order of their requests. A play does the same, so `play` shows a short run with the
+/// commands of its story.
+pub fn number_as_in_a_play<'a>(commands: impl IntoIterator<Item = &'a mut Command>) {
+    for (number, command) in (0..).zip(commands) {
+        *command = Command(number);
+    }
 }
 
 /// The commands that were asked for, and the positions of these requests among the facts.
@@ -335,4 +343,18 @@ pub const BEYOND_THE_CONTRACT: &str = "You may fire a timer early, and hold a me
 pub fn playground() -> Playground<Consensus> {
     let start = || Schedule::<Consensus> { setup: Run::of(3, 0, 0), entries: Vec::new() };
     Playground { menu: |_| vec![("a command", Next)], limits: BEYOND_THE_CONTRACT, ..Playground::new(start) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_short_run_has_the_commands_that_a_play_asks_for() {
+        let mut commands = [Command(u32::MAX), Command(34)];
+        Consensus::renumber(&mut commands);
+        let history = History::<Consensus>::new(Run::of(3, 0, 0));
+        let Step::Ask(first) = Consensus::step(&Next, NodeId::new(0), &history) else { panic!("nothing is asked") };
+        assert_eq!(commands, [first, Command(first.0 + 1)]);
+    }
 }

@@ -8,9 +8,9 @@ mod short_runs;
 
 use std::fmt;
 
+use harness::NodeId;
 use harness::processes::{Fact, History, Run, Schedule, Shrinking, Step, TimedFact, Workload};
 use harness::short_run::Stages;
-use harness::{NodeId, short_run};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
@@ -18,7 +18,9 @@ use sim::{Protocol, Tone};
 use super::contract::{Config, Content, Members, MembershipChange, Request};
 use crate::raft::names;
 use crate::raft::voters::Voters;
-use crate::raft::world::{CONFIG, Elected, Log, View as Raft, leader, max_messages, next, recovered_ms};
+use crate::raft::world::{
+    CONFIG, Elected, Log, View as Raft, leader, max_messages, next, number_as_in_a_play, recovered_ms,
+};
 use crate::raft::{Command, Entry, Index, Output};
 
 /// The state of a node that rules can see.
@@ -173,8 +175,8 @@ impl Workload for Changing {
     }
 
     fn renumber(requests: &mut [Request]) {
-        short_run::lower(requests.iter_mut().filter_map(|request| match request {
-            Request::Command(Command(number)) => Some(number),
+        number_as_in_a_play(requests.iter_mut().filter_map(|request| match request {
+            Request::Command(command) => Some(command),
             Request::Add(_) | Request::Remove(_) => None,
         }));
     }

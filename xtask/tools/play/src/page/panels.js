@@ -80,10 +80,11 @@ export function pace(session, scene, commands) {
 }
 
 export function marks(session, scene, commands) {
-  const { run, answer, violations } = session;
+  const { run, answer, violations, slider_end_us } = session;
   // The keyboard reaches the same places from the lists of moves and promises.
   const mark = (kind, at_us, title, onclick) =>
-    make(`button.mark.${kind}`, { style: `left: ${(100 * at_us) / Math.max(1, session.end_us)}%`, tabindex: -1,
+    at_us <= slider_end_us &&
+    make(`button.mark.${kind}`, { style: `left: ${(100 * at_us) / Math.max(1, slider_end_us)}%`, tabindex: -1,
       "aria-label": title, title, onclick });
   const ofEvent = (kind, event, words) =>
     mark(kind, event.at_us, `${ms(event.at_us)}: ${words}`, () => commands.goToEvent(event.id));
@@ -92,7 +93,7 @@ export function marks(session, scene, commands) {
     ...(good.length > MAX_GOOD_MARKS ? [] : good).map((event) =>
       ofEvent("good", event, `${run.lanes[event.lane] ?? ""} ${reworded(session, event.words)}`)
     ),
-    ...answer.moves.filter(({ move }) => move.at_us <= session.end_us).map((made) =>
+    ...answer.moves.map((made) =>
       mark("fault", made.move.at_us, reworded(session, made.words), () => commands.goToMove(made))
     ),
     ...violations.filter(({ broken }) => run.event(broken.event)).map(({ words, broken }) =>

@@ -128,7 +128,8 @@ function drawMoment() {
   // The first screen of a puzzle has its own buttons for time.
   show(byId("controls"), !session.needs && panels.controls(session, scene, commands));
   // In this order: a slider cuts its value down to its end.
-  Object.assign(byId("slider"), { max: session.end_us, value: session.time_us, ariaValueText: ms(session.time_us) });
+  Object.assign(byId("slider"), { max: session.slider_end_us, value: session.time_us,
+    ariaValueText: ms(session.time_us) });
 }
 
 export function draw() {

@@ -154,6 +154,14 @@ export class Session {
     return Math.max(last_us, Math.round(this.answer.until_ms * 1000));
   }
 
+  // Where the slider ends. The moves of a short run break a promise within the first millisecond, and on a slider for
+  // the whole run they would all be in one place. So until time goes beyond them, the slider covers only them.
+  get slider_end_us() {
+    const broken_us = this.#timeOf(this.violations[0]?.broken.event);
+    const isInShortRun = broken_us > 0 && broken_us < 1000 && this.time_us <= broken_us;
+    return isInShortRun ? broken_us : this.end_us;
+  }
+
   get isAtEnd() {
     return this.time_us >= this.end_us && this.event === this.stops.at(-1);
   }

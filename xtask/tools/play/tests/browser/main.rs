@@ -234,4 +234,7 @@ fn a_failure_of_check_opens_where_it_broke_on_its_page_and_just_before_that_in_p
         browser.sees("#violation", &told);
         browser.has_no_errors();
     }
+    // The moves of the short run are microseconds apart, and still spread over the slider.
+    let left = |mark| format!("parseFloat(document.querySelector('.mark.{mark}').style.left)");
+    assert_eq!(browser.value(&format!("{} - {} > 50", left("bad"), left("fault"))), true);
 }

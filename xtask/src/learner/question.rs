@@ -7,6 +7,7 @@ use crate::course::question::{self, Question};
 use crate::course::{lookup, paths};
 use crate::show::guide::Pointer;
 use crate::show::question::{answered, asked, how_to_answer};
+use crate::system::interrupt;
 use crate::{Context, Exit, Failure};
 
 /// The `question` command. A wrong answer is no failure.
@@ -37,6 +38,7 @@ pub fn run(context: &Context, args: &QuestionArgs) -> Result<Exit, Failure> {
 
 /// The index of the choice whose key is pressed. Any key that is no digit skips the question.
 fn read_choice(count: usize) -> Option<usize> {
+    interrupt::before_exit(terminal::restore);
     let _raw_mode = terminal::RawMode::take().ok()?;
     loop {
         match terminal::next()? {

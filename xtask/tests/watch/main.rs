@@ -111,6 +111,17 @@ fn one_key_answers_the_question_in_watch_and_in_its_command_and_check_does_not_w
 }
 
 #[test]
+fn a_signal_that_ends_a_question_leaves_the_terminal_as_it_was() {
+    let files = [("lessons/questions/first.toml", QUESTION)];
+    let mut session = Session::with_files("question-signal", &["question", "first"], "// passes\n", &files);
+    session.sees("\x1b[?25l");
+    assert!(session.takes_keys_one_by_one());
+    kill_process(Pid::from_child(&session.child), Signal::TERM).expect("it runs");
+    assert_eq!(session.ends().code(), Some(130));
+    assert!(!session.takes_keys_one_by_one());
+}
+
+#[test]
 fn a_digit_gives_no_answer_away_while_later_stages_are_open() {
     let course = course_with_stages();
     let files = [

@@ -207,8 +207,8 @@ pub struct QuestionArgs {
 pub struct LessonArgs {
     /// A chapter (ch01), a section (ch01/in_brief), an exercise (flaky_rpc), a stage by number or name (flaky_rpc/2) or
     /// an exercise's fine print (flaky_rpc/fine_print). Other pages: short-way, tour, introduction, get-the-course,
-    /// async, processes, play, testing, own-system, glossary. Case studies: mapreduce, gfs, zookeeper, dynamo,
-    /// spanner
+    /// failures, async, processes, play, testing, own-system, glossary. Case studies: mapreduce, gfs, zookeeper,
+    /// dynamo, spanner
     #[arg(value_name = "PAGE")]
     pub chapter: String,
 }

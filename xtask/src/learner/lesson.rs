@@ -247,6 +247,14 @@ mod tests {
     use crate::course::progress::tests::course;
 
     #[test]
+    fn the_help_lists_every_guide_but_the_front_page() {
+        let help =
+            <LessonArgs as clap::Args>::augment_args(clap::Command::new("lesson")).render_long_help().to_string();
+        let words = Vec::from_iter(help.split([' ', '\n', ',', '.']));
+        assert_eq!(Vec::from_iter(GUIDES.into_iter().filter(|guide| !words.contains(guide))), ["index"]);
+    }
+
+    #[test]
     fn a_chapter_an_exercise_or_a_place_in_a_chapter_can_be_asked_for() {
         let course = course();
         let asked = |text| wanted(&course, text).map(|it| (page(it.chapter, it.exercise), it.part.section())).unwrap();

@@ -78,8 +78,8 @@ use serde::{Deserialize, Serialize};
 ///    the same outage. All outages of a run together last at most [`ALL_OUTAGES_MS`].
 /// 4. **Tags.** A request may have any free tag. [`Config`] says how many requests are open at once, and how far apart
 ///    they are.
-/// 5. **Crashes.** See [`Disk`](sim::Disk) for what a crash does to writes that were not synced. A client that writes
-///    to its disk may crash as early as stage 4.
+/// 5. **Crashes.** `cargo xtask lesson processes` says what a crash does to writes that were not synced. A client that
+///    writes to its disk may crash as early as stage 4.
 /// 6. **Disks.** Whenever a client outputs an answer, the checks measure what each node has synced. Values and records
 ///    count, and so do the names of values and logs.
 /// 7. **Clocks.** The wall clock is [`clock_ms`](sim::Context::clock_ms). Timers and the monotonic clock do not drift.

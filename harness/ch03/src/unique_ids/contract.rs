@@ -80,7 +80,7 @@ pub struct Ids(pub Vec<u64>);
 ///
 /// 1. **Your choice.** You decide what the bits of an id mean, which ids are skipped, what is on the disk and how often
 ///    it is synced.
-/// 2. **Disks.** See [`Disk`](sim::Disk) for what a crash does to writes that were not synced.
+/// 2. **Disks.** `cargo xtask lesson processes` says what a crash does to writes that were not synced.
 /// 3. **Runs.** A run lasts at most [`MAX_RUN_MS`] ms. No node is paused.
 /// 4. **Messages and timers.** You may use them, within the limits of the simulator: 100,000 events in a run, 20,000 at
 ///    one instant, and 10,000 messages in flight.

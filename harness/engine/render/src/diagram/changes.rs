@@ -186,16 +186,27 @@ fn of_collection(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
     Some(match after.starts_with('[') {
         true => of_list(path, &old, &new),
         false if keys(&old) && keys(&new) => of_map(path, &old, &new),
-        false => {
-            let lacking = |items: &[&str], others: &[&str]| shown_all(items.iter().filter(|it| !others.contains(it)));
-            lost_and_gained(path, lacking(&old, &new), lacking(&new, &old))
-        }
+        false => of_set(path, &old, &new),
     })
+}
+
+fn of_set(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
+    let lacking = |items: &[&str], others: &[&str]| shown_all(items.iter().filter(|it| !others.contains(it)));
+    lost_and_gained(path, lacking(old, new), lacking(new, old))
+}
+
+/// Whether items ascend without repetition, as numbers or as texts.
+fn is_ascending(items: &[&str]) -> bool {
+    items.is_sorted_by(|one, next| (one.len(), one) < (next.len(), next)) || items.is_sorted_by(|one, next| one < next)
 }
 
 fn of_list(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
     if old.len() == new.len() {
         return of_items(path, old, new);
+    }
+    // A set on the disk looks like a sorted list, and a new item in its middle moves all that follow.
+    if is_ascending(old) && is_ascending(new) {
+        return of_set(path, old, new);
     }
     let same = old.iter().zip(new).take_while(|(old, new)| old == new).count();
     match same == 0 && old.ends_with(new) {
@@ -271,6 +282,18 @@ mod tests {
         assert_eq!(
             changes("seen", &map(", n3: 1, n4: 1"), &map(", n3: 2, n5: 7")),
             ["seen[n3]: 1 → 2", "seen[n5] = 7", "seen loses n4"]
+        );
+    }
+
+    #[test]
+    fn a_sorted_list_changes_like_a_set_and_any_other_from_its_first_difference_on() {
+        assert_eq!(
+            changes("values", "[4, 8, 78, 115, 230]", "[4, 8, 45, 78, 115, 120, 230]"),
+            ["values gains 45, 120"]
+        );
+        assert_eq!(
+            changes("queue", "[900, 800, 700, 600]", "[900, 800, 700, 45, 600]"),
+            ["queue loses 600", "queue gains 45, 600"]
         );
     }
 

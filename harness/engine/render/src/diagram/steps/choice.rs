@@ -51,10 +51,11 @@ pub(super) fn candidates(subject: &Subject, is_missed_deadline: bool, repeated: 
         .concat()
     } else {
         let sender = subject.senders(subject.focus, 1);
+        let delayed = Vec::from_iter(sender.iter().filter_map(|step| subject.delayed_change_before(*step)));
         let senders_of_others = subject.mentioned.iter().flat_map(|step| subject.senders(*step, 1)).collect();
         [
             subject.lost_writes(),
-            each(&[sender, postponements, last_changes_of_others, restarts, last_change]),
+            each(&[sender, delayed, postponements, last_changes_of_others, restarts, last_change]),
             each(&[unusual.iter().copied().take(1).collect(), senders_of_others, subject.senders(subject.focus, 3)]),
         ]
         .concat()
@@ -141,6 +142,13 @@ impl Subject<'_> {
 
     fn changes(&self, node: Option<Lane>) -> impl Iterator<Item = usize> {
         self.steps_of(node).filter(|(_, step)| step.has_changes()).map(|(index, _)| index)
+    }
+
+    /// The last change of a node before this step of it, if a delayed message has made that change.
+    fn delayed_change_before(&self, step: usize) -> Option<usize> {
+        let index = self.changes(Some(self.run.steps[step].lane)).find(|index| *index < step)?;
+        let change = &self.run.steps[index];
+        (change.at_us - change.arrival()?.sent_us > self.max_latency_us).then_some(index)
     }
 
     fn last_of_each_kind(&self, node: Option<Lane>) -> Vec<usize> {

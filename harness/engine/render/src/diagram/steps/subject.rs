@@ -21,6 +21,8 @@ pub(super) struct Subject<'a> {
     pub nodes: Vec<Lane>,
     /// The earlier steps that it speaks of.
     pub mentioned: BTreeSet<usize>,
+    /// A message that is in flight for longer than this is delayed.
+    pub max_latency_us: u64,
 }
 
 /// The cause of a step without its values.

@@ -93,6 +93,7 @@ impl<'a> TimedSteps<'a> {
             focus,
             nodes: self.nodes_named(&run),
             mentioned: sheet.mentioned.clone(),
+            max_latency_us: sheet.max_latency_us,
         };
         let repeated = loops::find(&subject).filter(|_| self.is_missed_deadline);
         for (nth, steps) in
@@ -196,10 +197,16 @@ pub fn loops(trace: &Trace, focus: EventId, width: usize) -> Text {
     let run = steps.run();
     let Some(focus) = run.index_of(focus) else { return Text::default() };
     let earlier = Vec::from_iter(0..focus);
-    let subject =
-        super::subject::Subject { run: &run, earlier: &earlier, focus, nodes: Vec::new(), mentioned: BTreeSet::new() };
-    let Some(repeated) = loops::find(&subject) else { return Text::default() };
     let mut sheet = steps.sheet(&run);
+    let subject = super::subject::Subject {
+        run: &run,
+        earlier: &earlier,
+        focus,
+        nodes: Vec::new(),
+        mentioned: BTreeSet::new(),
+        max_latency_us: sheet.max_latency_us,
+    };
+    let Some(repeated) = loops::find(&subject) else { return Text::default() };
     sheet.repeated = Some(repeated.clone());
     sheet.show(repeated.round);
     draw::sheet(&sheet, width).text

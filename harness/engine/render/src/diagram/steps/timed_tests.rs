@@ -1,7 +1,7 @@
 //! Tests of the steps of a missed deadline, with a toy election that never ends.
 
 use serde::{Deserialize, Serialize};
-use sim::{Context, EventId, Lane, Local, NodeId, Process, Protocol, Seed, Setup, Trace, World};
+use sim::{Context, EventId, Fault, Kind, Lane, Local, NodeId, Process, Protocol, Seed, Setup, Trace, World};
 
 use super::loops::start_of_series;
 use super::*;
@@ -110,6 +110,21 @@ fn a_silent_node_has_its_last_change_and_all_its_fields_but_the_others_have_no_s
     assert!(drawn.contains("n1: 7; has_given_up: false → true; sends nothing; cancels timer Election"), "{drawn}");
     assert_eq!(steps.states(78).to_plain(), "state of n1: term: 6; has_given_up: true; no timer is set");
     assert!(loops(&trace, deadline, 78).is_empty());
+}
+
+#[test]
+fn a_delayed_message_is_shown_if_it_was_the_last_to_change_the_sender_of_the_marked_one() {
+    sim::show_memory_of!(Candidate);
+    let trace = sim::inspect::during(|| {
+        let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), 2) };
+        let mut world = World::new(setup, Box::new(Local::<Candidate, Candidate>::new(vec![(); 2], |_| ())));
+        world.inject(Fault::Delay { from: NodeId::new(0), to: NodeId::new(1), nth: 3, by_ms: 1_650 });
+        world.run_until_ms(2_050);
+        world.take_trace()
+    });
+    let last_vote = trace.events.iter().rposition(|event| matches!(event.kind, Kind::Receive { .. })).unwrap();
+    let drawn = TimedSteps::of(&trace, Some(EventId(last_vote as u32))).excerpt(78).text.to_plain();
+    assert!(drawn.contains("n2 gets Ask { term: 3 }") && drawn.contains("term: 19 → 3"), "{drawn}");
 }
 
 #[test]

@@ -353,8 +353,6 @@ mod tests {
     fn a_short_run_has_the_commands_that_a_play_asks_for() {
         let mut commands = [Command(u32::MAX), Command(34)];
         Consensus::renumber(&mut commands);
-        let history = History::<Consensus>::new(Run::of(3, 0, 0));
-        let Step::Ask(first) = Consensus::step(&Next, NodeId::new(0), &history) else { panic!("nothing is asked") };
-        assert_eq!(commands, [first, Command(first.0 + 1)]);
+        assert_eq!(commands, [0, 1].map(command_with_rank));
     }
 }

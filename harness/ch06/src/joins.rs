@@ -364,6 +364,7 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
 mod tests {
     use super::*;
 
+    #[derive(Clone)]
     struct Add(u32);
 
     impl fmt::Display for Add {

@@ -123,6 +123,9 @@ pub trait Waiter {
     /// Takes note of a verdict as soon as it is known.
     fn sees(&self, _result: &CheckResult) {}
 
+    /// Takes note of a failure whose story is still being drawn.
+    fn sees_undrawn(&self, _failure: &CheckResult) {}
+
     /// Takes note of how far a slow run of this check has come, several times a second.
     fn sees_slow_run(&self, _check: &str, _run: SlowRun) {}
 

@@ -296,6 +296,7 @@ impl Run {
             }
             OptionalFrame::Undrawn(result) => {
                 if let Some(current) = self.current.as_mut().filter(|it| it.name == result.name && !it.finished) {
+                    state.waiter.sees_undrawn(&result);
                     let printed = current.printed.finish();
                     current.undrawn = Some(CheckResult { printed, millis: millis(current.began), ..*result });
                 }

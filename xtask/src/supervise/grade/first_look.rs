@@ -1,5 +1,6 @@
 //! The replay of an earlier failure, which tells a learner at once whether the bug is gone.
 
+use std::cell::RefCell;
 use std::sync::mpsc::channel;
 use std::thread;
 use std::time::Duration;
@@ -10,7 +11,7 @@ use super::read::Entry;
 use super::request::Request;
 use super::run;
 use crate::Context;
-use crate::supervise::{self, Job};
+use crate::supervise::{self, Job, Waiter};
 
 /// How long the replay has the machine to itself. One that hangs must not hold up the checks.
 const HEAD_START: Duration = Duration::from_millis(100);
@@ -18,7 +19,28 @@ const HEAD_START: Duration = Duration::from_millis(100);
 /// A failure to replay, and who wants to know the result.
 pub(super) struct FirstLook {
     pub failure: CheckResult,
-    pub tells: Box<dyn FnOnce(CheckResult) + Send>,
+    pub tells: Tells,
+}
+
+type Tells = Box<dyn FnOnce(CheckResult) + Send>;
+
+/// Passes the verdict on, and then loses interest. Drawing a long run takes longer than replaying it.
+struct WantsVerdict(RefCell<Option<Tells>>);
+
+impl Waiter for WantsVerdict {
+    fn sees(&self, result: &CheckResult) {
+        if let Some(tells) = self.0.take() {
+            tells(result.clone());
+        }
+    }
+
+    fn sees_undrawn(&self, failure: &CheckResult) {
+        self.sees(failure);
+    }
+
+    fn wants(&self, _: &str) -> bool {
+        self.0.borrow().is_some()
+    }
 }
 
 impl FirstLook {
@@ -32,9 +54,7 @@ impl FirstLook {
         let (running, ended) = channel::<()>();
         thread::scope(|scope| {
             scope.spawn(move || {
-                if let Some(result) = supervise::run(&job, &|_, _, _| {}).checks.pop() {
-                    tells(result);
-                }
+                supervise::run_for(&WantsVerdict(RefCell::new(Some(tells))), &job, &|_, _, _| {});
                 drop(running);
             });
             let _ = ended.recv_timeout(HEAD_START);

@@ -34,7 +34,11 @@ fn function(
         sanitize(&text[own_indent.min(indent)..].trim_end().replace('\t', "    "))
     };
     let when = at_ms.map_or_else(String::new, |at_ms| format!(", at {at_ms} ms"));
-    let mut out = format!("{}\n", paint.dim(&format!("    --> {}:{first}{when}", copy.files[*file].name)));
+    let heading = |path: &str| format!("    --> {path}:{first}{when}");
+    let path = copy.files[*file].name.as_str();
+    let fits = paint.columns().is_none_or(|columns| heading(path).len() <= columns);
+    let path = if fits { path } else { path.rsplit('/').next().unwrap_or(path) };
+    let mut out = format!("{}\n", paint.dim(&heading(path)));
     for row in rows {
         let _ = match row {
             Row::Skipped { line } => writeln!(out, "{}", paint.dim(&format!("{line:>4} ┊ {}", code(*line)))),

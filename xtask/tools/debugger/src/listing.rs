@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::copy::ProbedCopy;
 use crate::marks::{Mark, Marker};
-use crate::notes::{Note, effect_in_words, moment_of_crash, with_counts};
+use crate::notes::{Note, effect_in_words, moment_of_crash, prevented_in_words, with_counts};
 use crate::probes::Map;
 
 /// This many lines in a row that did not run are still shown.
@@ -209,23 +209,24 @@ impl<'a> Lister<'a> {
             notes.entry(place).or_default().extend(Note::of(probe, hit));
         }
         let (done, prevented) = effects_of(stretch);
-        for (place, words) in self.effects_by_line(done, sends) {
+        let in_words = |kind| effect_in_words(kind, if kind == EffectKind::Send { sends.next() } else { None });
+        for (place, words) in self.effects_by_line(done, in_words) {
             notes.entry(place).or_default().push(Note::Effect(words));
         }
-        for (place, words) in self.effects_by_line(prevented, &mut std::iter::empty()) {
-            notes.entry(place).or_default().push(Note::Prevented(format!("does not happen: {words}")));
+        for (place, words) in self.effects_by_line(prevented, prevented_in_words) {
+            notes.entry(place).or_default().push(Note::Prevented(words));
         }
         notes
     }
 
-    fn effects_by_line<'s>(
+    fn effects_by_line(
         &self,
         sites: &[CallSite],
-        sends: &mut impl Iterator<Item = &'s String>,
+        mut in_words: impl FnMut(EffectKind) -> String,
     ) -> Vec<(Place, String)> {
         let mut effects: BTreeMap<Place, Vec<String>> = BTreeMap::new();
         for site in sites {
-            let words = effect_in_words(site.kind, if site.kind == EffectKind::Send { sends.next() } else { None });
+            let words = in_words(site.kind);
             if let Some(place) = self.place_of(site) {
                 effects.entry(place).or_default().push(words);
             }

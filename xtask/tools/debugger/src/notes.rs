@@ -73,6 +73,19 @@ pub fn effect_in_words(kind: EffectKind, send: Option<&String>) -> String {
     .to_owned()
 }
 
+/// An effect that a crash has prevented.
+pub fn prevented_in_words(kind: EffectKind) -> String {
+    match kind {
+        EffectKind::Send | EffectKind::SendToSelf => "the message is never sent",
+        EffectKind::SetTimer => "the timer is never set",
+        EffectKind::CancelTimer => "the timer is never cancelled",
+        EffectKind::Write => "the write never happens",
+        EffectKind::Sync => "the sync never happens",
+        _ => "the output is never given",
+    }
+    .to_owned()
+}
+
 /// When a crash on this side of an effect comes. `done` has the effects that have taken place in its stretch.
 pub fn moment_of_crash(side: Side, site: &CallSite, done: &[CallSite]) -> String {
     let effect = effect_in_words(site.kind, None);

@@ -169,7 +169,9 @@ impl PageStep {
     /// Its effects and prints, in words.
     pub fn outcomes(&self, trace: &Trace) -> impl Iterator<Item = Outcome> {
         let effects = self.effects.iter().filter_map(|effect| effect.outcome(trace, self.cause.kind));
-        let panic = self.panics.then(|| Outcome::Fault("your code panics".to_owned()));
+        // The remark that marks a panic may be among the effects already.
+        let has_a_remark = self.effects.last().is_some_and(|effect| effect.tone == Some(Tone::Bad));
+        let panic = (self.panics && !has_a_remark).then(|| Outcome::Fault("your code panics".to_owned()));
         effects.chain(self.prints.iter().cloned().map(Outcome::Print)).chain(panic)
     }
 

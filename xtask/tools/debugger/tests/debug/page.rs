@@ -78,7 +78,7 @@ fn a_crash_is_marked_in_the_code_and_what_follows_it_has_not_happened() {
     browser.sees(".line.stopped", "context.output(");
     browser.sees(".line.stopped", "╳ the node crashes here, right after it gives an output");
     browser.sees(".line.ran", "writes to the disk");
-    browser.sees(".line.prevented", "does not happen: syncs the disk");
+    browser.sees(".line.prevented", "the sync never happens");
     browser.sees(".line.prevented", "let late = 7;");
     browser.sees("#did del", "synced 7");
     browser.sees(".legend", "prevented by the crash");
@@ -89,7 +89,7 @@ fn a_crash_is_marked_in_the_code_and_what_follows_it_has_not_happened() {
     let step = browser.text("#place").replace("Step ", "");
     let text = planted.debug("lamport_clock", &["--at", &step]).exits(0).stdout;
     let (before, after) = text.split_once('╳').unwrap_or_else(|| panic!("{text}"));
-    assert!(before.contains("← writes to the disk") && after.contains("does not happen: syncs the disk"), "{text}");
+    assert!(before.contains("← writes to the disk") && after.contains("the sync never happens"), "{text}");
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn a_page_opens_at_the_line_of_a_panic_and_has_the_state_from_before_it() {
     browser.sees(".line.stopped", "&& vec![0]");
     browser.sees(".line.stopped", "╳ your code panics here");
     assert!(browser.is_in_sight(".stop"));
-    browser.sees(".note.prevented", "does not happen: sets a timer");
+    browser.sees(".note.prevented", "the timer is never set");
     assert_eq!(browser.value("all('#state h3')[0].textContent"), "Before this handler");
     audit(&browser);
 }

@@ -31,6 +31,7 @@ pub mod lineage;
 pub mod lists;
 mod load;
 pub mod lookup;
+pub mod markdown;
 pub mod paths;
 pub mod playable;
 pub mod progress;

@@ -6,12 +6,13 @@ use std::path::Path;
 use serde::Deserialize;
 
 use super::lesson_plays::{self, Example};
+use super::markdown::{as_one_line, keeping_text};
 use crate::system::settings;
 
 /// Each choice has a digit as its key.
 const CHOICES: RangeInclusive<usize> = 2..=9;
 
-/// A question with one right choice. Its texts are Markdown.
+/// A question with one right choice. Its texts are [Markdown](super::markdown).
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Question {
@@ -62,6 +63,11 @@ impl Question {
         }
         if self.choices.iter().filter(|choice| choice.is_right).count() != 1 {
             return Err("exactly one choice needs `right = true`".to_owned());
+        }
+        self.text = keeping_text(&self.text);
+        for choice in &mut self.choices {
+            choice.text = as_one_line(&choice.text);
+            choice.why = as_one_line(&choice.why);
         }
         if let Some(run) = &self.run {
             let (id, example) = lesson_plays::example(root, run)?;

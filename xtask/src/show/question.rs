@@ -64,6 +64,17 @@ mod tests {
     use crate::course::question::{self, tests::QUESTION};
 
     #[test]
+    fn text_that_looks_like_markup_is_printed_as_it_was_typed() {
+        let scratch = Scratch::new("typed");
+        let choices = "{ text = '> 5', why = '- 2*3*4', right = true }, { text = '[1, 0]: first', why = 'No.' }";
+        scratch.write(question::path("clock"), format!("text = 'In a Vec<u64>?'\nchoice = [{choices}]"));
+        let question = Question::load(&scratch.0, "clock").unwrap().unwrap();
+        let text = asked(Paint::plain(), "clock", &question);
+        assert!(text.ends_with("  In a Vec<u64>?\n  1. > 5\n  2. [1, 0]: first\n"), "{text}");
+        assert_eq!(answered(Paint::plain(), &question, 0), "✓ 1 is right.\n  “> 5”\n  - 2*3*4\n");
+    }
+
+    #[test]
     fn a_wrong_answer_is_explained_before_the_right_one_and_the_run() {
         let scratch = Scratch::new("answer");
         scratch.write(question::path("clock"), format!("{QUESTION}run = 'clock/apart'"));

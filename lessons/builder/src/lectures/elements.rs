@@ -98,6 +98,10 @@ impl Lesson {
         Ok(Found { kind, html: self.html(events), notes: self.html(notes.map(|(event, _)| event.clone())) })
     }
 
+    pub fn has(&self, id: &str) -> bool {
+        self.anchors.contains_key(id) || self.locate(id).is_some()
+    }
+
     fn locate(&self, id: &str) -> Option<(Kind, Range<usize>)> {
         let (word, name) = id.split_once('-').unwrap_or((id, ""));
         let made = self.elements.iter().find_map(|(element, place)| match (word, element) {

@@ -16,7 +16,7 @@ use axum::{Json, Router};
 use xtask::Failure;
 
 use crate::frame::whole_book;
-use crate::serve::files::{Files, media_type};
+use crate::serve::files::{Files, media_type, path_of};
 
 /// `Paper` is in `lessons/web/paper.js`, which another book may lack.
 const HOLD_UNTIL_READY: &str = r#"<img hidden alt="" src="/ready"><script type="module">
@@ -77,8 +77,9 @@ async fn page(State(server): Shared) -> Html<String> {
 }
 
 async fn file(State(server): Shared, uri: Uri) -> Response {
-    match server.book.get(uri.path().trim_start_matches('/')) {
-        Some(bytes) => ([(CONTENT_TYPE, media_type(uri.path()))], bytes.to_vec()).into_response(),
+    let path = path_of(&uri);
+    match server.book.get(&path) {
+        Some(bytes) => ([(CONTENT_TYPE, media_type(&path))], bytes.to_vec()).into_response(),
         None => StatusCode::NOT_FOUND.into_response(),
     }
 }

@@ -4,8 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
+use axum::http::Uri;
 use xtask::Failure;
 use xtask::course::checkout::relative;
+
+use crate::paths::decoded;
 
 /// The files of a built book by their paths, with `/` between the parts.
 #[derive(Debug)]
@@ -47,17 +50,41 @@ impl Files {
     }
 }
 
+/// The path of the file that a request asks for.
+pub(crate) fn path_of(uri: &Uri) -> String {
+    match uri.path().trim_start_matches('/') {
+        "" => "index.html".to_owned(),
+        path => decoded(path),
+    }
+}
+
 /// The media type of a file of the book or of a story.
 pub(crate) fn media_type(path: &str) -> &'static str {
-    match path.rsplit('.').next().unwrap_or_default() {
+    match path.rsplit('.').next().unwrap_or_default().to_ascii_lowercase().as_str() {
         "html" => "text/html; charset=utf-8",
         "css" => "text/css; charset=utf-8",
         "js" => "text/javascript; charset=utf-8",
         "json" => "application/json",
         "svg" => "image/svg+xml",
         "png" => "image/png",
+        "jpg" | "jpeg" => "image/jpeg",
+        "gif" => "image/gif",
+        "webp" => "image/webp",
+        "pdf" => "application/pdf",
         "wasm" => "application/wasm",
         "woff2" => "font/woff2",
         _ => "text/plain; charset=utf-8",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_names_its_file_as_a_browser_encodes_it() {
+        let path = path_of(&Uri::from_static("/lectures/%C3%9Cbung%20%231.SVG?a=b"));
+        assert_eq!((path.as_str(), media_type(&path)), ("lectures/Übung #1.SVG", "image/svg+xml"));
+        assert_eq!(path_of(&Uri::from_static("/")), "index.html");
     }
 }

@@ -95,7 +95,7 @@ fn not_found(why: &str) -> Response {
 }
 
 async fn file(State(book): Shared, uri: Uri) -> Response {
-    let path = Some(uri.path().trim_start_matches('/')).filter(|path| !path.is_empty()).unwrap_or("index.html");
+    let path = &files::path_of(&uri);
     match book.files.get(path) {
         Some(page) if path.ends_with(".html") => {
             let page = String::from_utf8_lossy(page).replacen("</head>", &format!("{}</head>", solved::SCRIPT_TAG), 1);

@@ -90,7 +90,7 @@ const Typed = (() => {
       token.isName ? [{ value: token.value, places: 0 }] : readingsOf(token.text)
     );
     if (tokens.length !== 1 || readings.length === 0)
-      return unreadable(`one number, such as ${places > 0 ? "2.5" : "12"} ${unit}`.trim());
+      return unreadable(`one number, such as ${places > 0 ? (2.5).toFixed(places) : "12"} ${unit}`.trim());
     const values = readings.map(({ value }) => (places === 0 ? value : Math.round(value * 10 ** places)));
     const reading = String(values.at(-1));
     if (values.includes(scaled)) return { isRight: true, reading };
@@ -135,6 +135,12 @@ const Typed = (() => {
     return values.includes(undefined) ? null : values;
   }
 
+  // "15 Election, 6 Answer". A label that is a number could be a value too, so it has to come first.
+  function byLabelBehind(items, count) {
+    const reversed = items.toReversed();
+    return reversed.every(({ value }, at) => at % 2 === 1 || value === undefined) ? byLabel(reversed, count) : null;
+  }
+
   // "a, b, d" or "n1: a, n2: d". Events that are no cut give NaN, which no answer has.
   function byEvents(items, count) {
     const events = items.filter(({ rank }) => rank !== undefined);
@@ -155,9 +161,11 @@ const Typed = (() => {
 
   function judgeNumbers(text, numbers, notation) {
     const count = numbers.length;
-    const items = itemsOf(text, notation);
+    // "-178.0" is a whole number, but "1.000" may be a thousand.
+    const items = itemsOf(text.replace(/(?<=\d)\.00?(?!\d)/g, ""), notation);
     const unlinked = items.filter((item) => !LINKS.includes(item.text));
-    const values = byLabel(unlinked, count) ?? byEvents(unlinked, count) ?? inOrder(items);
+    const values = byLabel(unlinked, count) ?? byLabelBehind(unlinked, count) ?? byEvents(unlinked, count)
+      ?? inOrder(items);
     if (!values) return unreadable(expectedOf(count, notation));
     const reading = values.some(Number.isNaN) ? unlinked.map((item) => item.text).join() : values.join();
     const why = values.length === count ? undefined : `The answer has ${count} parts, and yours has ${values.length}.`;

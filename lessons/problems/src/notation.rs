@@ -22,14 +22,21 @@ pub struct Notation {
     pub is_range: bool,
 }
 
+/// Words that change the meaning of no answer. `not`, `or`, `over` and `at least` would.
+#[rustfmt::skip]
+const ORDINARY_WORDS: [&str; 18] = [
+    "about", "approx", "approximately", "around", "roughly", "exactly",
+    "the answer is", "I get", "I think", "it is", "it's", "it’s", "is", "are", "equals", "the", "at", "on",
+];
+
 fn strings(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
     items.into_iter().map(|item| item.to_string()).collect()
 }
 
 impl Notation {
-    /// Numbers, with any of these words beside them.
+    /// Numbers, with any of these words or of the ordinary ones beside them.
     pub(crate) fn words(words: impl IntoIterator<Item = impl ToString>) -> Self {
-        Notation { words: strings(words), ..Notation::default() }
+        Notation { words: [strings(words), strings(ORDINARY_WORDS)].concat(), ..Notation::default() }
     }
 
     pub(crate) fn with_names(self, names: impl IntoIterator<Item = (String, usize)>) -> Self {

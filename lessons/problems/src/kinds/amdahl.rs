@@ -41,11 +41,12 @@ impl Instance for Job {
     }
 
     fn notations(&self) -> Vec<Notation> {
-        let speed_up = ["speed-up", "speed up", "speedup", "x", "×", "times"];
+        let speed_up =
+            ["speed-up", "speed up", "speedup", "S =", "S ≈", "x", "×", "times", "faster", "as fast", "factor", "of"];
         vec![
             Notation::words(speed_up),
-            Notation::words(speed_up.into_iter().chain(["limit"])),
-            Notation::words(["n", "worker"]),
+            Notation::words(speed_up.into_iter().chain(["limit", "at most", "approaches"])),
+            Notation::words(["n", "worker", "at least", "n ≥", "n >=", "or more"]),
         ]
     }
 }

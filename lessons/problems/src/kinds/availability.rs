@@ -82,7 +82,9 @@ impl Instance for Service {
     }
 
     fn notations(&self) -> Vec<Notation> {
-        ["web tier", "database", "service"].map(|part| Notation::words(["availability", part])).into()
+        ["web tier", "database", "service"]
+            .map(|part| Notation::words(["availability", "available", "A =", "A ≈", "of", part]))
+            .into()
     }
 }
 

@@ -143,7 +143,7 @@ impl Instance for Tallies {
         // The text of a message that arrives twice does not say which of the two is meant.
         let is_unique = |message: &Message| self.messages.iter().filter(|other| *other == message).count() == 1;
         let names = self.messages.iter().zip(1..).filter(|(message, _)| is_unique(message));
-        let position = Notation::words(["at", "the", "message", "position", "number", "#", "st", "nd", "rd", "th"])
+        let position = Notation::words(["message", "position", "number", "#", "st", "nd", "rd", "th"])
             .with_names(names.map(|(message, position)| (message.name(), position)));
         vec![position.clone(), position.clone(), Notation::words(["q", "nodes"]), position]
     }

@@ -234,7 +234,7 @@ impl Instance for Merges {
         let labels = [(first, last - 1), (second, last)].map(|(replica, step)| {
             [format!("step {step}"), step.to_string(), format!("{replica} after step {step}"), replica]
         });
-        vec![Notation::words(["at", "counter", "value", "after"]).with_labels(labels)]
+        vec![Notation::words(["counter", "value", "after"]).with_labels(labels)]
     }
 }
 

@@ -83,7 +83,7 @@ impl Instance for Exchanges {
         let range = ["ms", "from", "between", "≤ θ ≤", "<= θ <=", "< θ <", "θ ∈", "θ in"];
         let ends = [["smallest", "min"], ["greatest", "max"]];
         vec![
-            Notation::words(["δ", "delta", "delay", "network delay"]),
+            Notation::words(["δ", "delta", "d =", "delay", "network delay"]),
             Notation::words(offset),
             Notation::words(offset.into_iter().chain(range)).with_labels(ends).of_a_range(),
         ]

@@ -32,9 +32,10 @@ impl Item {
 }
 
 pub(super) fn judge(text: &str, right: &[i64], notation: &Notation) -> Verdict {
-    let items = items(text, notation);
+    let items = items(&without_zero_decimals(text), notation);
     let unlinked: Vec<&Item> = items.iter().filter(|item| !LINKS.contains(&item.text.as_str())).collect();
     by_label(&unlinked, right)
+        .or_else(|| by_label_behind(&unlinked, right))
         .or_else(|| by_events(&unlinked, right))
         .or_else(|| in_order(&items, right))
         .unwrap_or_else(|| Verdict::Unreadable(expected(right.len(), notation)))
@@ -49,6 +50,18 @@ fn compare(typed: &[i64], right: &[i64]) -> Verdict {
     } else {
         Verdict::WrongLength(typed.len())
     }
+}
+
+/// `-178.0` is a whole number, but `1.000` may be a thousand.
+fn without_zero_decimals(text: &str) -> String {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let mut parts = text.split('.');
+    let start = parts.next().unwrap_or_default().to_owned();
+    parts.fold(start, |whole, part| {
+        let rest = part.trim_start_matches(is_digit);
+        let is_zero = whole.ends_with(is_digit) && ["0", "00"].contains(&&part[..part.len() - rest.len()]);
+        if is_zero { whole + rest } else { whole + "." + part }
+    })
 }
 
 /// The tokens of a list, without separators.
@@ -101,6 +114,12 @@ fn by_label(items: &[&Item], right: &[i64]) -> Option<Verdict> {
         items.chunks(2).find(|pair| matches!(pair[0].meaning, Some(Meaning::Label(it)) if it == place))?[1].value()
     };
     Some(compare(&(0..right.len()).map(value_at).collect::<Option<Vec<_>>>()?, right))
+}
+
+/// `15 Election, 6 Answer`. A label that is a number could be a value too, so it has to come first.
+fn by_label_behind(items: &[&Item], right: &[i64]) -> Option<Verdict> {
+    let reversed = Vec::from_iter(items.iter().rev().copied());
+    if reversed.iter().step_by(2).all(|label| label.value().is_none()) { by_label(&reversed, right) } else { None }
 }
 
 /// `a, b, d` or `n1: a, n2: d`: all events of a cut, or its last on each node.

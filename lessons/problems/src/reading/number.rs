@@ -29,7 +29,7 @@ impl Expected {
             _ => Vec::new(),
         };
         if readings.is_empty() {
-            let example = if self.places > 0 { "2.5" } else { "12" };
+            let example = if self.places > 0 { format!("{:.*}", self.places.into(), 2.5) } else { "12".to_owned() };
             Verdict::Unreadable(format!("one number, such as {example} {}", self.unit).trim().to_owned())
         } else if readings.iter().any(|typed| self.equals(typed.value)) {
             Verdict::Right

@@ -15,18 +15,19 @@ use crate::site::text_visited;
 const SPELLINGS: &[(&str, usize, &[&str], &[&str])] = &[
     ("availability", 1, &["$0%", "web tier: $0 percent"], &["database: $0", "$0 ms"]),
     ("availability", 2, &["database = $0 %"], &["web tier: $0"]),
-    ("availability", 3, &["availability ≈ $0"], &["$0x"]),
-    ("amdahl", 1, &["$0×", "speed-up = $0"], &["$0 %", "$0 workers"]),
+    ("availability", 3, &["availability ≈ $0", "about $0%", "A = $0%", "I think it's roughly $0 %."],
+        &["$0x", "not $0", "at least $0", "about $0 or 1"]),
+    ("amdahl", 1, &["$0×", "speed-up = $0", "S = $0", "$0 times faster"], &["$0 %", "$0 workers"]),
     ("amdahl", 2, &["$0 times", "limit: $0"], &["$0 s"]),
-    ("amdahl", 3, &["n = $0", "$0 workers"], &["n = -$0", "$0x"]),
-    ("ntp", 1, &["δ = $0 ms", "delay $0"], &["θ = $0", "$0 s"]),
+    ("amdahl", 3, &["n = $0", "$0 workers", "at least $0"], &["at most $0", "n = -$0", "$0x"]),
+    ("ntp", 1, &["δ = $0 ms", "delay $0", "d=$0", "the delay is $0"], &["θ = $0", "$0 s"]),
     ("ntp", 2, &["θ=$0"], &["δ = $0", "θ = −$0"]),
     ("ntp", 3,
         &["$0-$1", "$0 $1", "$0 – $1 ms", "$0ms-$1ms", "$0..$1", "from $0 to $1", "between $0 and $1", "$0 ≤ θ ≤ $1",
-            "θ ∈ [$0, $1]", "max $1, min $0"],
-        &["$1-$0", "-$0-$1", "$0, -$1", "$0 to -$1", "$0--$1", "$0 > θ > $1", "max $0, min $1"]),
+            "θ ∈ [$0, $1]", "max $1, min $0", "$0.0, $1.00", "$0.0-$1.0"],
+        &["$0.5, $1", "$0.000, $1", "$1-$0", "-$0-$1", "$0, -$1", "$0 to -$1", "$0--$1", "$0 > θ > $1", "max $0, min $1"]),
     ("timestamps", 1, &["Lamport timestamp $0"], &["n$0", "L(a) = $0"]),
-    ("timestamps", 2, &["<$*>", "n1: $0, n2: $1, n3: $2", "n3=$2 n1=$0 n2=$1"],
+    ("timestamps", 2, &["<$*>", "n1: $0, n2: $1, n3: $2", "n3=$2 n1=$0 n2=$1", "$2 at n3, $0 at n1, $1 at n2"],
         &["n$0, n$1, n$2", "n1: $0, n1: $1, n3: $2"]),
     ("cuts", 2, &["x = $0, y = $1, z = $2", "z=$2, y=$1, x=$0", "n1: $0, n2: $1, n3: $2"], &["n$0, n$1, n$2"]),
     ("causal_delivery", 2,
@@ -50,8 +51,11 @@ const SPELLINGS: &[(&str, usize, &[&str], &[&str])] = &[
     ("byzantine_quorums", 3, &["q = $0", "$0 nodes"], &["n$0", "f = $0", "message $0"]),
     ("byzantine_quorums", 4, &["message $0"], &["q = $0"]),
     ("bully_election", 1, &["n$0", "node $0 wins"], &["T$0", "$0 messages"]),
-    ("bully_election", 2, &["Election: $0, Answer: $1, Coordinator: $2", "OK $1, Coordinator $2, Election $0"],
-        &["Answer: $0, Election: $1, Coordinator: $2"]),
+    ("bully_election", 2,
+        &["Election: $0, Answer: $1, Coordinator: $2", "OK $1, Coordinator $2, Election $0",
+            "$0 election, $1 answer, $2 coordinator"],
+        &["$0 answer, $1 election, $2 coordinator", "$0 election, answer $1, $2 coordinator",
+            "Answer: $0, Election: $1, Coordinator: $2"]),
     ("bully_election", 3, &["n$0, then n$1"], &["T$0, T$1"]),
     ("ring_election", 1, &["ids $*", "Election($0), Election($1), $2, $3, $4"], &["Elected($0), $1, $2, $3, $4"]),
     ("ring_election", 2, &["$0 messages in all"], &["$0 Election messages"]),
@@ -216,6 +220,7 @@ fn try_numbers(is_right: impl Fn(&str, &Answer, &Notation) -> Value) {
     let range = Answer::Numbers(vec![-30, -10]);
     assert_all(&range, &["-30 -10", "-30--10", "−30 – −10", "-30..-10", "(-30)-(-10)", "-30 ms -10 ms"], json!(true));
     assert_all(&range, &["-30-10", "-30 - 10"], json!(false));
+    assert_all(&range, &["-30.0, -10.0", "-30.0 -10.0"], json!(true));
     let offset = Answer::rounded(-7.5, 1, "ms");
     assert_all(&offset, &["-7.5", " − 7,5 ms ", "(-7.50MS)", "–7.52", "= -7.5."], json!(true));
     assert_all(&offset, &["7.5", "-75", "-7.6"], json!(false));

@@ -18,13 +18,14 @@
   const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
   const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
-  function progressOf({ exercises, puzzles }) {
+  function progressOf({ warm_ups, exercises, puzzles }) {
     const solved = puzzles.map(isSolved);
     const tally = puzzles.length > 0
       ? ` · ${solved.filter(Boolean).length} of ${count(puzzles.length, "puzzle")} solved` : "";
+    const first = warm_ups > 0 ? `${count(warm_ups, "warm-up")}, ` : "";
     const cells = make("span", { className: "puzzles" });
     cells.append(...solved.map((is) => make("span", { className: is ? "solved" : "" })));
-    return [make("small", { textContent: count(exercises, "exercise") + tally }), cells];
+    return [make("small", { textContent: first + count(exercises, "exercise") + tally }), cells];
   }
 
   function draw() {

@@ -108,6 +108,7 @@ impl<'a> Place<'a> {
 #[derive(Serialize)]
 struct Mapped {
     page: String,
+    warm_ups: usize,
     exercises: usize,
     /// Each as `ID/NAME`.
     puzzles: Vec<String>,
@@ -218,6 +219,7 @@ impl Frame<'_> {
         let has_nodes = NodeCode::of(self.checkout) != NodeCode::Missing;
         let mapped = |chapter: &Chapter| Mapped {
             page: built(&course::page(chapter, None)),
+            warm_ups: chapter.exercises.iter().filter(|exercise| exercise.warm_up).count(),
             exercises: chapter.exercises.iter().filter(|exercise| !exercise.warm_up).count(),
             puzzles: chapter.exercises.iter().filter(|_| has_nodes).flat_map(puzzles).collect(),
         };

@@ -294,7 +294,12 @@ impl<'c> ProgressView<'c> {
             p {
                 // A check may stop at a stage.
                 "The last check" @if exercise.stages.is_empty() { " of all promises" } ", " (files::ago(last.checked_at_s, files::now_s())) ": "
-                strong class=(class) { (words) } ", " (last.points.earned) " of " (last.points.possible) " points."
+                strong class=(class) { (words) }
+                // The stages below keep the points that they have earned before.
+                @if last.status != ExerciseStatus::DoesNotCompile {
+                    ", " (last.points.earned) " of " (last.points.possible) " points"
+                }
+                "."
                 @if entry.promises.is_empty() && last.status != ExerciseStatus::DoesNotCompile {
                     " That check did not save the verdict of each promise; the next one will."
                 }

@@ -64,7 +64,8 @@ const Examples = (() => {
         make("header", {}, figure.querySelector("strong"),
           tag("bug" in figure.dataset ? "Example with a bug" : "Example")),
         ...(question ? [make("p", { className: "question" }, tag("Question"), " ", ...contentOf(question))] : []),
-        make("div", { className: "steps" }, make("div", {}, table, this.list), this.controls),
+        make("div", { className: "steps", onclick: (event) => this.#onClick(event) }, make("div", {}, table, this.list),
+          this.controls),
         ...(this.answer ? [this.answer] : []),
       );
       figure.classList.add("example");
@@ -97,8 +98,16 @@ const Examples = (() => {
       const whole = location.protocol !== "file:"
         && make("button", { className: "whole-run", ariaExpanded: "false", onclick: () => this.#toggleRun(whole) },
           "Every message");
-      const steppers = [this.back, this.next, this.slider, this.place, button("show-all", stop, "Show all")];
+      // "Next" comes first, so that it stays where "Step through" was.
+      const steppers = [this.next, this.back, this.slider, this.place, button("show-all", stop, "Show all")];
       return make("div", { className: "controls" }, this.present, ...steppers, whole);
+    }
+
+    // A step may scroll the controls away from under the pointer, so a click on the picture makes a step too.
+    #onClick({ target, detail }) {
+      const hasSelected = detail === 1 && getSelection().containsNode(target, true) && !getSelection().isCollapsed;
+      if (this.#isStepping && !hasSelected && !target.closest("button, input, a, summary, .caption, .slide"))
+        this.walk(1);
     }
 
     // The page of `play`, with the whole run up to this step. There the reader can take over.
@@ -145,7 +154,11 @@ const Examples = (() => {
     // Goes some steps on or back, and keeps the step in view. After the complete picture comes the first step.
     walk(steps) {
       const hadFocus = document.activeElement === this.back;
+      const nextTop = this.next.getBoundingClientRect().top;
       this.goTo(Math.max(0, (this.#isStepping || steps < 0 ? this.index : -1) + steps));
+      // In a narrow frame, the captions above the buttons have changed their height.
+      if (this.figure.matches(".narrow") && nextTop < innerHeight)
+        scrollBy(0, this.next.getBoundingClientRect().top - nextTop);
       if (this.back.disabled && hadFocus) this.next.focus({ preventScroll: true });
       this.figure.style.setProperty("--controls-height", `${this.controls.offsetHeight}px`);
       const { index, answer, controls, panels, rows } = this;
@@ -234,14 +247,8 @@ const Examples = (() => {
       undrawn.add(example.figure.dataset.nodes);
     });
     await Promise.all(examples.map(withInsets));
-    // The pictures have moved what stands below them.
-    if (examples.length > 0 && !hasScrolled) document.querySelector(":target")?.scrollIntoView();
     return [...undrawn];
   }
-
-  let hasScrolled = false;
-  for (const kind of ["wheel", "touchmove", "keydown", "pointerdown"])
-    addEventListener(kind, () => (hasScrolled = true), { once: true, passive: true });
 
   return { drawAll };
 })();

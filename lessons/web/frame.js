@@ -36,7 +36,7 @@
     field.setAttribute("aria-label", "Search this book");
     button.addEventListener("click", () => document.getElementById("mdbook-search-toggle").click());
     field.addEventListener("keydown", ({ key }) => {
-      if (key === "Escape") setTimeout(() => button.focus());
+      if (key === "Escape") setTimeout(() => button.focus({ preventScroll: true }));
     });
   }
 

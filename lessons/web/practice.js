@@ -166,20 +166,51 @@ const Practice = (() => {
     return form;
   }
 
+  // The reader's browser keeps the chosen kind of each chapter, and the problem and the entries of each kind.
+  function stored(name) {
+    try {
+      return JSON.parse(localStorage.getItem(`faultlines practice ${name}`));
+    } catch {
+      // The reader forbids storage.
+      return null;
+    }
+  }
+
+  function store(name, value) {
+    try {
+      localStorage.setItem(`faultlines practice ${name}`, JSON.stringify(value));
+    } catch {
+      // The problems work without it.
+    }
+  }
+
+  const entryOf = (input) => (input.type === "text" ? "value" : "checked");
+
   function mount(slot, kinds) {
     const choice = make("select", {}, ...kinds.map(({ title }) => make("option", {}, title)));
     const holder = make("div", {});
-    const skipped = kinds.map(() => 0);
+    const work = kinds.map(({ title }) => stored(title) ?? { index: 0, entries: [] });
+    const inputs = () => [...holder.querySelectorAll("input")];
     const show = () => {
       const kind = kinds[choice.selectedIndex];
-      holder.replaceChildren(formOf(kind, skipped[choice.selectedIndex] % kind.problems.length, showAnother));
+      const { index, entries } = work[choice.selectedIndex];
+      holder.replaceChildren(formOf(kind, index % kind.problems.length, showAnother));
+      inputs().forEach((input, at) => (input[entryOf(input)] = entries[at] ?? ""));
     };
+    const keep = (change) => store(choice.value, Object.assign(work[choice.selectedIndex], change));
     const showAnother = () => {
-      skipped[choice.selectedIndex] += 1;
+      keep({ index: work[choice.selectedIndex].index + 1, entries: [] });
       show();
       holder.querySelector(".title strong").focus();
     };
-    choice.addEventListener("change", show);
+    // A box clears the others only on `change`, and a text field has no such event while it has the focus.
+    for (const type of ["input", "change"])
+      holder.addEventListener(type, () => keep({ entries: inputs().map((input) => input[entryOf(input)]) }));
+    choice.selectedIndex = Math.max(0, kinds.findIndex(({ title }) => title === stored(location.pathname)));
+    choice.addEventListener("change", () => {
+      store(location.pathname, choice.value);
+      show();
+    });
     slot.replaceChildren(kinds.length > 1 ? make("label.on-screen", {}, "Kind of problem: ", choice) : "", holder);
     keepGestures(slot);
     show();

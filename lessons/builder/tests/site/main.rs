@@ -13,6 +13,7 @@ mod lectures;
 mod pages;
 mod paper;
 mod pictures;
+mod place;
 mod players;
 mod practice;
 mod puzzles;

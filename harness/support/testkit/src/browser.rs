@@ -22,6 +22,8 @@ pub mod key {
     pub const TAB: &str = "\u{e004}";
     pub const ENTER: &str = "\u{e007}";
     pub const ESCAPE: &str = "\u{e00c}";
+    pub const PAGE_UP: &str = "\u{e00e}";
+    pub const PAGE_DOWN: &str = "\u{e00f}";
     pub const END: &str = "\u{e010}";
     pub const HOME: &str = "\u{e011}";
     pub const LEFT: &str = "\u{e012}";
@@ -106,6 +108,12 @@ impl Browser {
         self.prefer("prefers-color-scheme", "dark");
     }
 
+    /// From now on the page is on a touch screen of this size.
+    pub fn be_a_phone(&self, width: u32, height: u32) {
+        self.resize(width, height);
+        self.emulate("setTouchEmulationEnabled", json!({ "enabled": true }));
+    }
+
     /// From now on the user wants no animations.
     pub fn reduce_motion(&self) {
         self.prefer("prefers-reduced-motion", "reduce");
@@ -162,6 +170,30 @@ impl Browser {
         let strokes: Vec<Value> = keys.chars().flat_map(stroke).collect();
         self.command("actions", json!({ "actions": [{ "type": "key", "id": "keys", "actions": strokes }] }));
         self.settle();
+    }
+
+    /// Puts a finger on the middle of the first such element, moves it so far to the right, and lifts it.
+    pub fn swipe(&self, css: &str, across_px: i32) {
+        let element = self.command("element", json!({ "using": "css selector", "value": css }));
+        let actions = json!([
+            { "type": "pointerMove", "origin": element, "x": 0, "y": 0 },
+            { "type": "pointerDown", "button": 0 },
+            { "type": "pointerMove", "origin": "pointer", "x": across_px, "y": 0 },
+            { "type": "pointerUp", "button": 0 },
+        ]);
+        let finger =
+            json!({ "type": "pointer", "id": "finger", "parameters": { "pointerType": "touch" }, "actions": actions });
+        self.command("actions", json!({ "actions": [finger] }));
+    }
+
+    /// Taps on the middle of the first such element.
+    pub fn tap(&self, css: &str) {
+        self.swipe(css, 0);
+    }
+
+    /// From now on all happens in the window that has this `window.name`, which must be open.
+    pub fn switch_to_window(&self, name: &str) {
+        self.command("window", json!({ "handle": name }));
     }
 
     /// Presses Tab until such an element has the focus.

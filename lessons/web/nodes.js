@@ -59,7 +59,7 @@ const Nodes = (() => {
     const follow = () => {
       const { colorScheme } = getComputedStyle(document.documentElement);
       page.documentElement.style.colorScheme = colorScheme;
-      for (const { media } of dark) media.mediaText = colorScheme === "dark" ? "all" : "not all";
+      for (const { media } of dark) media.mediaText = colorScheme === "dark" ? "screen" : "not all";
     };
     new MutationObserver(follow).observe(document.documentElement, { attributeFilter: ["class"] });
     follow();

@@ -1,15 +1,18 @@
 // Presents slides of 1280 by 720 pixels, scaled to the window. On the page of a lecture, builder/src/lectures has
 // written them. On any other page, an example, a figure or a puzzle becomes one slide: `PAGE.html?slide=ID`.
+//
+// slide-kinds.js has the steps of each kind of slide, slide-text.js fits text, and slide-notes.js has the notes.
 "use strict";
 
 (() => {
   const WIDTH = 1280;
   const HEIGHT = 720;
-  // Text shrinks from the first size to the second, and what still does not fit goes to another slide.
-  const TEXT_PX = [38, 26];
-  const CODE_PX = [32, 22];
-  const CAPTION_PX = [32, 24];
-  const MAX_COLUMN_CHARACTERS = 44;
+  // Below this scale a single slide takes the shape of the window instead, so that a phone can show it.
+  const MIN_SCALE = 0.6;
+  // How far a finger moves in a swipe at least, and in a tap at most.
+  const SWIPE_PX = 40;
+  const TAP_PX = 10;
+  const WAYS = { PageDown: 1, " ": 1, ArrowRight: 1, ArrowDown: 1, PageUp: -1, ArrowLeft: -1, ArrowUp: -1 };
 
   function make(tag, properties, ...children) {
     const element = Object.assign(document.createElement(tag), properties);
@@ -18,121 +21,53 @@
   }
 
   const all = (selector, within = document) => [...within.querySelectorAll(selector)];
-  const copyOf = (element) => [...(element?.cloneNode(true).childNodes ?? [])];
-  const fits = (box) => box.scrollHeight <= box.clientHeight + 1 && box.scrollWidth <= box.clientWidth + 1;
+  const lecture = document.querySelector(".deck");
 
-  function shrink(box, [largest, smallest]) {
-    for (let size = largest; size >= smallest; size--) {
-      box.style.fontSize = `${size}px`;
-      if (fits(box)) return true;
-    }
-    return false;
+  // Sets the scale and the layout of the deck for the present window.
+  function fitToWindow(deck) {
+    const scaleFor = (height) => Math.min(innerWidth / WIDTH, height / HEIGHT);
+    const isOnPhone = !lecture && scaleFor(innerHeight) < MIN_SCALE;
+    deck.classList.toggle("on-phone", isOnPhone);
+    const bar = Number.parseFloat(getComputedStyle(deck).getPropertyValue("--bar"));
+    deck.style.setProperty("--scale", scaleFor(innerHeight - bar));
   }
 
-  // Each kind of slide becomes a list of { element, steps, show(step) }. Step 0 is what the class sees first.
-
-  function ofText(element, sizes = TEXT_PX) {
-    const body = element.querySelector(".body");
-    const rest = [];
-    while (!shrink(body, sizes) && body.children.length > 1) {
-      rest.unshift(body.removeChild(body.lastElementChild));
-    }
-    const withheld = all(":scope > :is(blockquote, details):not(:first-child), .strip li + li, .choices", body);
-    const show = (step) => withheld.forEach((part, index) => part.classList.toggle("withheld", index >= step));
-    const slide = { element, steps: withheld.length, show };
-    if (rest.length === 0) return [slide];
-    const next = element.cloneNode(true);
-    next.querySelector(".body").replaceChildren(...rest);
-    element.after(next);
-    return [slide, ...ofText(next, sizes)];
+  // A swipe to the left or a tap goes on. A swipe to the right, or a tap on the left quarter, goes back.
+  function listenToFingers(deck, walk) {
+    let start;
+    deck.addEventListener("pointerdown", (event) => {
+      const isOnControl = event.target.closest("nav, .is-puzzle .body, .is-sliders .body");
+      start = event.pointerType === "touch" && event.isPrimary && !isOnControl && event;
+    });
+    deck.addEventListener("pointerup", ({ clientX, clientY }) => {
+      if (!start) return;
+      const [across, down] = [clientX - start.clientX, clientY - start.clientY];
+      if (Math.hypot(across, down) <= TAP_PX) walk(clientX < innerWidth / 4 ? -1 : 1);
+      else if (Math.abs(across) >= Math.max(SWIPE_PX, Math.abs(down))) walk(-Math.sign(across));
+    });
   }
-
-  function ofQuestion(element) {
-    const choices = element.querySelector(".choices");
-    choices?.querySelectorAll("button")[choices.dataset.right].click();
-    all("details", element).forEach((answer) => (answer.open = true));
-    return ofText(element);
-  }
-
-  // A rule begins with a line that is not indented, and is never split.
-  function ofCode(element) {
-    const body = element.querySelector(".body");
-    const lines = body.querySelector("code").textContent.trimEnd().split("\n");
-    const indent = Math.min(...lines.filter((line) => line.trim()).map((line) => line.search(/\S/)));
-    const rules = lines.map((line) => line.slice(indent)).join("\n").trim().split(/\n+(?=\S)/);
-    const isNarrow = lines.every((line) => line.length - indent <= MAX_COLUMN_CHARACTERS);
-    body.classList.toggle("two-columns", isNarrow && lines.length > 14);
-    body.replaceChildren(...rules.map((rule) => make("pre", {}, rule)));
-    return ofText(element, CODE_PX);
-  }
-
-  // The picture keeps its size and follows the present step. The caption, and then the answer, stand beside it.
-  function ofExample(element) {
-    const figure = element.querySelector("figure");
-    const { example } = figure;
-    if (!example) return ofText(element);
-    const { rows, panels, captions, answer } = example;
-    const question = copyOf(figure.querySelector(".question")).slice(1);
-    const side = make("div", { className: "side", ariaLive: "polite" });
-    element.append(side);
-    const said = (label, nodes) => [make("small", {}, label), make("p", {}, ...nodes)];
-    function show(step) {
-      const index = Math.min(step, rows.length) - 1;
-      example.layOut();
-      example.goTo(index);
-      const text = step === 0 ? said("Question", question)
-        : step > rows.length ? said("Answer", copyOf(answer.querySelector("p")))
-        : said(`Step ${step} of ${rows.length}`, copyOf(captions[index]));
-      side.replaceChildren(make("h3", {}, ...copyOf(element.querySelector("h2"))), ...text);
-      // The answer comes with its question, if there is room.
-      const reminder = make("p", { className: "asked" }, ...copyOf(figure.querySelector(".question")).slice(1));
-      if (step > rows.length) side.firstChild.after(reminder);
-      if (!shrink(side, CAPTION_PX)) reminder.remove();
-      shrink(side, CAPTION_PX);
-      const view = figure.querySelector(".steps > div");
-      const scale = element.getBoundingClientRect().height / HEIGHT;
-      const edge = (panels[index] ?? view).getBoundingClientRect()[panels[index] ? "top" : "bottom"];
-      view.scrollTop += ((rows[index]?.getBoundingClientRect().bottom ?? -1e6) - edge) / scale;
-    }
-    return [{ element, steps: rows.length + (answer ? 1 : 0), show }];
-  }
-
-  // A puzzle or a figure with sliders keeps the book's layout, and is magnified as far as it fits.
-  function ofLiveFigure(element) {
-    const body = element.querySelector(".body");
-    const figure = body.firstElementChild;
-    new ResizeObserver(() => {
-      figure.style.scale = Math.min(body.clientWidth / figure.offsetWidth, body.clientHeight / figure.offsetHeight);
-    }).observe(figure);
-    return [{ element, steps: 0, show() {} }];
-  }
-
-  const KINDS = { question: ofQuestion, code: ofCode, example: ofExample, puzzle: ofLiveFigure, sliders: ofLiveFigure };
 
   class Presentation {
-    constructor(deck, wayOut) {
-      const prepare = (element) => (KINDS[element.dataset.kind] ?? ofText)(element);
-      this.slides = all(".slide", deck).flatMap(prepare);
-      this.wayOut = wayOut;
+    constructor(deck, slides, wayOut) {
+      Object.assign(this, { deck, slides, wayOut });
+      this.notes = lecture && SlideNotes.connect((key) => this.walk(WAYS[key]));
       this.place = make("span", { className: "place" });
       deck.append(this.#toolbar());
-      const scale = () => deck.style.setProperty("--scale", Math.min(innerWidth / WIDTH, innerHeight / HEIGHT));
-      addEventListener("resize", scale);
-      scale();
-      addEventListener("keydown", (event) => this.#onKey(event), { capture: true });
-      // A clicker has to work after a click into a puzzle, too.
-      const listenIn = ({ contentWindow }) =>
-        contentWindow?.addEventListener("keydown", (event) => {
-          if (event.isTrusted && /^(Page|Escape)/.test(event.key)) this.#onKey(event);
-        }, { capture: true });
-      deck.addEventListener("load", ({ target }) => listenIn(target), { capture: true });
-      all("iframe", deck).forEach(listenIn);
-      addEventListener("beforeprint", () => {
-        this.slides.filter(({ element }) => !element.matches(".is-example")).forEach((it) => it.show(it.steps));
-        all("details", deck).forEach((answer) => (answer.open = true));
+      addEventListener("resize", () => {
+        fitToWindow(deck);
+        if (!matchMedia("print").matches) this.slides[this.index].show(this.step);
       });
+      this.#listenToKeys();
+      listenToFingers(deck, (way) => this.walk(way));
+      deck.addEventListener("solutionstep", ({ target, detail }) => {
+        if (target.closest(".current")) this.goTo(this.index, detail);
+      });
+      addEventListener("beforeprint", () => slides.forEach((slide) => slide.beforePrint?.()));
       addEventListener("afterprint", () => this.goTo(this.index, this.step));
-      const goToHash = () => this.goTo(Number(/^#slide-(\d+)$/.exec(location.hash)?.[1] ?? 1) - 1, 0);
+      const goToHash = () => {
+        const [, slide = 1, step = 0] = /^#slide-(\d+)(?:-step-(\d+))?$/.exec(location.hash) ?? [];
+        this.goTo(slide - 1, Number(step));
+      };
       addEventListener("hashchange", goToHash);
       goToHash();
     }
@@ -143,22 +78,27 @@
           target.blur();
           act();
         } }, words);
-      const isLecture = this.slides.length > 1;
-      return make("nav", { ariaLabel: "Slides" }, button("Back", "Page Up or ←", () => this.walk(-1)),
-        button("Next", "Page Down, space or →", () => this.walk(1)), button("Full screen", "F", toggleFullScreen),
-        isLecture && button("Notes", "N", () => this.#openNotes()),
-        isLecture && button("Print", "Choose Save as PDF", () => print()), make("a", { href: this.wayOut }, "Leave"),
-        isLecture && this.place);
+      const canStep = lecture || this.slides[0].steps > 0 || this.deck.querySelector(".is-puzzle");
+      return make("nav", { ariaLabel: "Slides" }, canStep && button("Back", "Page Up or ←", () => this.walk(-1)),
+        canStep && button("Next", "Page Down, space or →", () => this.walk(1)),
+        document.fullscreenEnabled && button("Full screen", "F", toggleFullScreen),
+        lecture && button("Notes", "N", this.notes.open),
+        lecture && button("Print", "Choose Save as PDF", () => this.#print()),
+        make("a", { href: this.wayOut }, "Leave"), lecture && this.place);
     }
 
     goTo(index, step) {
       this.index = Math.max(0, Math.min(index, this.slides.length - 1));
-      this.step = step;
-      this.slides.forEach(({ element }, its) => element.classList.toggle("current", its === this.index));
-      this.slides[this.index].show(step);
-      this.place.textContent = `${this.index + 1} / ${this.slides.length}`;
-      if (this.slides.length > 1) history.replaceState(null, "", `#slide-${this.index + 1}`);
-      if (this.notes && !this.notes.closed) this.#writeNotes();
+      const [slide, next] = this.slides.slice(this.index);
+      this.step = Math.min(step, slide.steps);
+      this.slides.forEach(({ element }) => element.classList.toggle("current", element === slide.element));
+      // The frame of a puzzle would keep the keys, even when it is hidden.
+      if (document.activeElement.closest(".slide:not(.current)")) document.activeElement.blur();
+      slide.show(this.step);
+      const place = `${this.index + 1} / ${this.slides.length}`;
+      this.place.textContent = place;
+      history.replaceState(history.state, "", `#slide-${this.index + 1}${this.step > 0 ? `-step-${this.step}` : ""}`);
+      this.notes?.write({ slide, step: this.step, place, next });
     }
 
     walk(way) {
@@ -167,18 +107,42 @@
       if (this.step + way >= 0 && this.step + way <= steps) this.goTo(this.index, this.step + way);
       else if (neighbour) this.goTo(this.index + way, way > 0 ? 0 : neighbour.steps);
       // On its own, a puzzle steps through time.
-      else if (this.slides.length === 1) {
+      else if (!lecture) {
         const press = new KeyboardEvent("keydown", { key: way > 0 ? "ArrowRight" : "ArrowLeft", bubbles: true });
         element.querySelector("iframe")?.contentDocument.body.dispatchEvent(press);
       }
     }
 
+    // Paper gets the picture of a puzzle only if its nodes run. If they have to be compiled, its slide says so.
+    async #print() {
+      const { index, step } = this;
+      for (const [its, { start }] of this.slides.entries()) {
+        if (!start) continue;
+        this.goTo(its, 0);
+        await start();
+      }
+      this.goTo(index, step);
+      print();
+    }
+
+    #listenToKeys() {
+      const { deck } = this;
+      addEventListener("keydown", (event) => this.#onKey(event), { capture: true });
+      // A clicker has to work after a click into a puzzle, too. Some send arrows.
+      const isOfClicker = ({ key, shiftKey }) => /^(Page|Escape)/.test(key) || (lecture && key in WAYS && !shiftKey);
+      const listenIn = ({ contentWindow }) =>
+        contentWindow?.addEventListener("keydown", (event) => {
+          if (event.isTrusted && isOfClicker(event) && !event.target.closest("dialog")) this.#onKey(event);
+        }, { capture: true });
+      deck.addEventListener("load", ({ target }) => listenIn(target), { capture: true });
+      all("iframe", deck).forEach(listenIn);
+      for (const kind of ["pointermove", "pointerdown"]) addEventListener(kind, () => deck.classList.remove("by-keys"));
+    }
+
     #onKey(event) {
       const { key, target } = event;
-      const way = { PageDown: 1, " ": 1, ArrowRight: 1, ArrowDown: 1, PageUp: -1, ArrowLeft: -1, ArrowUp: -1 }[key];
-      const act = way ? () => this.walk(way)
-        : { f: toggleFullScreen, n: () => this.#openNotes(),
-          Escape: () => this.slides.length === 1 && location.assign(this.wayOut) }[key];
+      const act = key in WAYS ? () => this.walk(WAYS[key])
+        : { f: toggleFullScreen, n: this.notes?.open, Escape: () => !lecture && location.assign(this.wayOut) }[key];
       if (event.ctrlKey || event.metaKey || event.altKey) return;
       // A control that has the focus keeps its keys, and mdBook's shortcuts get none.
       const isOfControl = target.matches?.(key === " " ? "input, select, button" : "input, select, [role=slider]");
@@ -186,28 +150,8 @@
       event.stopImmediatePropagation();
       if (!act) return;
       event.preventDefault();
+      this.deck.classList.add("by-keys");
       act();
-    }
-
-    #openNotes() {
-      this.notes = open("", "notes", "width=700,height=800");
-      if (!this.notes) return;
-      this.notes.document.title = "Speaker's notes";
-      this.notes.document.body.style.font = "20px/1.4 serif";
-      this.notes.onkeydown = (event) => this.#onKey(event);
-      this.#writeNotes();
-    }
-
-    #writeNotes() {
-      const [slide, next] = this.slides.slice(this.index).map(({ element }) => element);
-      const titleOf = (element) => element?.querySelector("h1, h2").textContent ?? "the end";
-      const section = slide.querySelector("template")?.content.cloneNode(true);
-      section?.querySelectorAll("img").forEach((picture) => picture.remove());
-      section?.querySelectorAll("a").forEach((link) => link.replaceWith(...link.childNodes));
-      const answer = slide.querySelector(".reply p")?.textContent;
-      const lines = [answer && `Answer: ${answer}`, `Next: ${titleOf(next)}`].filter(Boolean);
-      const head = [make("h1", {}, titleOf(slide)), ...lines.map((line) => make("p", {}, line)), make("hr")];
-      this.notes.document.body.replaceChildren(...head, section ?? "");
     }
   }
 
@@ -222,7 +166,8 @@
     deck.closest("main").classList.add("presenting");
     await Paper.drawn;
     await Promise.allSettled(all("img", deck).map((picture) => picture.decode()));
-    deck.presentation = new Presentation(deck, wayOut);
+    fitToWindow(deck);
+    deck.presentation = new Presentation(deck, await SlideKinds.slidesOf(deck, Boolean(lecture)), wayOut);
   }
 
   // The elements of a page that can fill the screen, each with its id, the kind of its slide and its title.
@@ -267,12 +212,19 @@
     else figure.element.before(link);
   }
 
-  const lecture = document.querySelector(".deck");
-  if (lecture) present(lecture, "index.html");
+  function tellNoSuchSlide(id) {
+    const words = `This page has no example, figure or puzzle “${id}”. Each link “Full screen” has the right address.`;
+    document.querySelector("main").prepend(make("p", { className: "no-such-slide", role: "alert" }, words));
+  }
+
+  const query = new URLSearchParams(location.search);
+  if (query.has("notes")) SlideNotes.show(query.get("notes"), Object.keys(WAYS));
+  else if (lecture) present(lecture, "index.html");
   else if (!document.querySelector(".book-part")) {
     const figures = figuresOfThePage();
-    const asked = figures.find(({ id }) => id === new URLSearchParams(location.search).get("slide"));
+    const asked = figures.find(({ id }) => id === query.get("slide"));
     if (asked) fillScreen(asked);
     else figures.forEach(offerFullScreen);
+    if (!asked && query.has("slide")) tellNoSuchSlide(query.get("slide"));
   }
 })();

@@ -1,11 +1,12 @@
 //! The files of the page that shows the nodes. `page/small.js` has an overview.
 
 /// The files that only the small form of the page has, by name.
-const OWN_FILES: [(&str, &str); 16] = [
+const OWN_FILES: [(&str, &str); 17] = [
     ("index.html", include_str!("page/index.html")),
     ("small.css", include_str!("page/small.css")),
     ("small.js", include_str!("page/small.js")),
     ("walkthrough.js", include_str!("page/walkthrough.js")),
+    ("slide.js", include_str!("page/slide.js")),
     ("puzzle.js", include_str!("page/puzzle.js")),
     ("needs.js", include_str!("page/needs.js")),
     ("moments.js", include_str!("page/moments.js")),

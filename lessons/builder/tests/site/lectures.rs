@@ -7,14 +7,11 @@ use testkit::browser::{Browser, key};
 
 use crate::served::Served;
 
-const PAGE_DOWN: &str = "\u{e00f}";
-const PAGE_UP: &str = "\u{e00e}";
+pub const PRESENTATION: &str = "all('.deck')[0]?.presentation";
 
-const PRESENTATION: &str = "all('.deck')[0]?.presentation";
-
-fn present(browser: &Browser, book: &Served, page: &str) {
+pub fn present(browser: &Browser, book: &str, page: &str) {
     browser.resize(1280, 720);
-    browser.open(&format!("{}{page}", book.address));
+    browser.open(&format!("{book}{page}"));
     browser.waits_for(&format!("Boolean({PRESENTATION})"));
 }
 
@@ -30,7 +27,7 @@ fn every_plan_is_a_lecture_whose_slides_fit_and_can_be_read() {
     assert_eq!(listed.len(), files.filter(|it| it.path().extension().is_some_and(|it| it == "md")).count() - 1);
     assert!(listed.len() >= 20, "{listed:?}");
     for page in listed {
-        present(&browser, &book, &format!("lectures/{page}"));
+        present(&browser, &book.address, &format!("lectures/{page}"));
         let plan = fs::read_to_string(testkit::root().join("lessons/src/lectures").join(page.replace(".html", ".md")));
         let slides = browser.count(".slide");
         assert!(slides > plan.unwrap().matches("\n## [").count() as u64, "a slide of {page} is missing");
@@ -50,21 +47,21 @@ fn every_plan_is_a_lecture_whose_slides_fit_and_can_be_read() {
 fn a_clicker_reveals_an_answer_before_it_turns_the_slide_and_paper_has_all_answers() {
     let browser = Browser::start();
     let book = Served::start(&[], &[]);
-    present(&browser, &book, "lectures/14-raft.html#slide-5");
+    present(&browser, &book.address, "lectures/14-raft.html#slide-5");
     assert!(browser.text(".current").contains("What goes wrong") && !browser.text(".current").contains("split brain"));
     assert_eq!(browser.value("all('.current template')[0].content.textContent.includes('Design 1')"), true);
-    browser.press(PAGE_DOWN);
+    browser.press(key::PAGE_DOWN);
     browser.sees(".current", "split brain");
-    for key in [" ", key::RIGHT, PAGE_DOWN, PAGE_UP] {
+    for key in [" ", key::RIGHT, key::PAGE_DOWN, key::PAGE_UP] {
         browser.press(key);
     }
     browser.sees(".current", "votes are spent");
-    assert_eq!(browser.value("location.hash"), "#slide-6");
+    assert_eq!(browser.value("location.hash"), "#slide-6-step-1");
     browser.value(&format!("{PRESENTATION}.goTo(all('.slide').findIndex((it) => it.querySelector('.choices')), 0)"));
     assert_eq!(browser.value("all('.current .choices > ol > li > div').some((it) => it.offsetHeight > 0)"), false);
     let looks = "all('.current .choices button').map((it) => it.offsetWidth + getComputedStyle(it).borderColor)";
     assert_eq!(browser.value(&format!("new Set({looks}).size")), 1, "the right choice looks like the others");
-    browser.press(PAGE_DOWN);
+    browser.press(key::PAGE_DOWN);
     browser.sees(".current .is-right", "Right.");
     browser.value("dispatchEvent(new Event('beforeprint'))");
     assert_eq!(browser.count(".slide :is(.withheld, details:not([open]), .example:not(.for-paper))"), 0);
@@ -82,13 +79,17 @@ fn an_example_fills_the_screen_from_its_question_to_its_answer_and_never_shrinks
     browser.click("a[href='?slide=figure-old_term']");
     browser.finds(".slide.current img[src$='old_term.svg']");
 
-    present(&browser, &book, "ch07/raft.html?slide=example-figure_8");
+    present(&browser, &book.address, "ch07/raft.html?slide=example-figure_8");
     let steps = browser.count(".current tbody tr");
     assert_eq!(browser.count(".current tr.later"), steps);
     browser.sees(".side", "?");
-    let width = "all('.current .slice')[0].getBoundingClientRect().width";
+    let in_sight = |css| format!("all('{css}').filter((it) => getComputedStyle(it).visibility === 'visible')");
+    assert_eq!(browser.value(&format!("{}.length", in_sight(".current .ahead"))), 3 * steps);
+    let states = format!("{}.map((it) => it.textContent)", in_sight(".current tbody text"));
+    assert_eq!(browser.value(&states), json!(["leader, term 1"]));
+    let width = "all('.current .slice').at(-1).getBoundingClientRect().width";
     let at_first = browser.value(width);
-    (0..=steps).for_each(|_| browser.press(PAGE_DOWN));
+    (0..=steps).for_each(|_| browser.press(key::PAGE_DOWN));
     browser.sees(".side", "ANSWER");
     assert_eq!((browser.count(".current tr.later"), browser.value(width)), (0, at_first));
     browser.press(key::ESCAPE);

@@ -15,6 +15,7 @@ mod paper;
 mod pictures;
 mod players;
 mod practice;
+mod presenting;
 mod puzzles;
 mod recordings;
 mod released;

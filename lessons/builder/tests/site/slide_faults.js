@@ -3,6 +3,7 @@
 (async () => {
   const MIN_TEXT_PX = 22;
   const MIN_LABEL_PX = 16;
+  const MIN_STATE_PX = 18;
   const { presentation } = document.querySelector(".deck");
   const faults = new Set();
   const overflows = (box) => box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1;
@@ -35,13 +36,17 @@
     const figure = element.querySelector(".is-example figure, .is-puzzle figure, .is-sliders [data-turn]");
     if (title.offsetHeight > (index === 0 ? 200 : 120)) fault("its title has more than two lines");
     if (element.matches(".is-example") && !figure.example) fault("its example has no picture");
-    for (let step = 0; step <= steps; step++) {
+    // A step of a puzzle would have its nodes compiled.
+    for (let step = 0; step <= (element.matches(".is-puzzle") ? 0 : steps); step++) {
       presentation.goTo(index, step);
       const text = element.querySelector(figure ? ".side" : ".body");
       if (text && overflows(text)) fault("its text does not fit");
       if (text) atLeast(smallestType(text, (it) => (it.closest("pre, code") ? 1.2 : 1)), MIN_TEXT_PX, "text");
       if (!figure?.example) continue;
       atLeast(smallestType(figure, (it) => it.currentCSSZoom), MIN_LABEL_PX, "labels");
+      for (const { shadowRoot } of figure.querySelectorAll("[aria-current] .inset")) {
+        if (shadowRoot) atLeast(smallestType(shadowRoot, (it) => it.currentCSSZoom), MIN_STATE_PX, "states");
+      }
       const row = figure.querySelector("tr[aria-current]")?.getBoundingClientRect();
       const top = figure.querySelector("thead").getBoundingClientRect().bottom;
       const bottom = figure.querySelector(".panel[aria-current]")?.getBoundingClientRect().top

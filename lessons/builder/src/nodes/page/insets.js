@@ -15,6 +15,7 @@ const CLEARANCE_PX = 6;
 const REACH_PX = 44;
 
 // `--own` is the colour of the actor or the value that an element shows. It replaces the colours of `play`.
+// A slide sets `--small-type`, because its smallest labels have to be read from the back of a hall.
 const STYLES = `
   :host, .picture-parts, #drawing { font-family: inherit; }
   :host { --own: var(--fg); display: block; font-size: 14px; line-height: 1.3; }
@@ -23,6 +24,9 @@ const STYLES = `
     --role-tint: color-mix(in srgb, var(--own) 12%, var(--panel));
   }
   :is(b, .branch > span)[data-lane], [data-lane] > b, .tally, .member, .band { color: var(--own); }
+  .picture-head, .vote { font-size: var(--small-type, 11px); }
+  .axis { font-size: min(13px, var(--small-type, 12px)); }
+  @media (min-width: 641px) { .branch { font-size: var(--small-type, 11px); } }
   .picture-entry .picture-head { color: var(--soft); }
   .coloured, .coloured .picture-head { color: var(--own); }
   .picture-entry, .coloured, .vote, .quorums .band { border-color: var(--own); }
@@ -49,17 +53,17 @@ const STYLES = `
   }
   .card.down { border: 1px dotted var(--fault); }
   .card > i { color: var(--fault); }
-  .card > i, .card .picture-label, .card .picture-empty { font-size: 12px; }
+  .card > i, .card .picture-label, .card .picture-empty { font-size: var(--small-type, 12px); }
   .card > .picture-head { width: 0; min-width: 100%; }
   .card:has(> .picture-head) { grid-template-columns: minmax(0, max-content); }
-  .card:has(> .picture-head)::after { content: ""; width: 66px; max-width: 100%; }
+  .card:has(> .picture-head)::after { content: ""; width: calc(6 * var(--small-type, 11px)); max-width: 100%; }
   .card :is(.picture-parts, .picture-part, .tallies) { flex-flow: column; gap: 1px; font-size: 13px; }
   .card :is(.picture-body, .tally, .votes) { justify-content: center; }
   .card .picture-parts:has(> .picture-is-ring) { justify-content: center; }
   .stacked .card { padding-inline: 2px; }
   .stacked .picture-cell { padding-inline: 1px; }
   .stacked :is(.picture-body, .tally) { flex-flow: column; align-items: stretch; }
-  .stacked .picture-body { max-width: 100%; font-size: 11px; }
+  .stacked .picture-body { max-width: 100%; font-size: var(--small-type, 11px); }
   .stacked .picture-row { flex-flow: column; gap: 0; padding: 0; }`;
 
 // The style sheets go by the system's scheme, and the book has a theme of its own.

@@ -97,6 +97,18 @@ export class Puzzle {
     await this.#walkthrough.goTo(0);
   }
 
+  // The step of the solution that is shown, counted from 1. It is 0 in the reader's own play.
+  get step() {
+    return this.#walkthrough ? this.#walkthrough.index + 1 : 0;
+  }
+
+  async goToStep(step) {
+    if (step === this.step) return;
+    if (step === 0) return this.openOwnPlay();
+    if (!this.#walkthrough || this.#isCompared) await this.#showWalkthrough();
+    await this.#walkthrough.goTo(step - 1);
+  }
+
   get #isLink() {
     return !this.#isOwn && !this.#walkthrough;
   }

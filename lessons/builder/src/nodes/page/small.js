@@ -10,6 +10,7 @@
 //
 // puzzle.js has a puzzle. Its first screen is made of needs.js (the moves), moments.js (the controls), narration.js
 // (what has happened), clients.js (who waits for an answer) and countdown.js (the time until a deadline).
+// slide.js connects it to a lecture.
 
 import { byId, make, show } from "./dom.js";
 import { fetchFile, load } from "./module.js";
@@ -19,6 +20,7 @@ import { isSolved, Puzzle, task } from "./puzzle.js";
 import { beginningWith, movesOf, recordedAnswer } from "./recording.js";
 import { areUnderWay, prepare } from "./server.js";
 import { Session } from "./session.js";
+import { followSlide, isOnSlide, tellSlide, whenSlideNeedsNodes } from "./slide.js";
 import { pictureOf } from "./view.js";
 
 const query = new URLSearchParams(location.search);
@@ -179,6 +181,7 @@ function drawSurroundings() {
   document.body.classList.toggle("first-screen", isFirstScreen);
   document.body.classList.toggle("verdict-told", Boolean(guide?.tellsVerdict));
   guide?.remember?.();
+  if (run && !failure) tellSlide(guide);
   show(byId("header"), masthead(), hasTabs && tabs());
   show(byId("guide"), run && guide.panel?.());
   show(byId("moments"), run && guide.controls?.());
@@ -207,6 +210,7 @@ async function invite() {
     const play = button("begin", puzzle ? "Play this puzzle" : "Play", resolve, { class: "primary" });
     show(byId("guide"), words, make("p.invitation", play, cost));
     others.onmessage = resolve;
+    whenSlideNeedsNodes(resolve);
   });
   others.postMessage("play");
   others.close();
@@ -216,6 +220,7 @@ async function invite() {
 }
 
 document.body.classList.toggle("framed", isFramed);
+document.body.classList.toggle("on-slide", isOnSlide);
 showWaiting("Loading the nodes…");
 try {
   if (!/^\w+$/.test(exercise))
@@ -240,6 +245,7 @@ try {
   byId("hands").hidden = !canRun;
   start(session, drawSurroundings);
   enqueue(openFromQuery);
+  followSlide(() => guide);
   // Whoever plays a puzzle of the tour is likely to go on to the next.
   const next = lesson.runner === "server" && tourSection()?.nextNodes;
   if (next) byId("moments").addEventListener("click", () => prepare([next]), { once: true });

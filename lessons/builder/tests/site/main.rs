@@ -16,6 +16,7 @@ mod pictures;
 mod place;
 mod players;
 mod practice;
+mod presenting;
 mod puzzles;
 mod recordings;
 mod released;

@@ -64,7 +64,7 @@ impl Writer {
 
     fn item(&mut self, scope: Scope<'_>, item: &Item, doc: &str) -> String {
         let anchor = if item.is_public() { self.anchor(std::slice::from_ref(&item.name)) } else { String::new() };
-        let code: String = item.code.iter().map(|line| broken(line)).collect();
+        let code: String = item.listing().iter().map(|line| broken(line)).collect();
         let members: String = item.members.iter().map(|member| self.member(scope, member)).collect();
         let Item { keyword, name, .. } = item;
         let text = format!("{anchor}**`{keyword} {name}`**\n\n{doc}\n\n```rust,ignore\n{code}```\n\n{members}");

@@ -42,14 +42,43 @@ impl Item {
 
     /// Whether it says what a learner can use, and not how something is done.
     pub fn is_interface(&self) -> bool {
-        let is_inherent = |line: &str| self.keyword == "impl" && !line.contains(" for ");
-        self.is_public() || self.declaration().is_none_or(is_inherent)
+        self.is_public() || self.declaration().is_none() || self.is_inherent_impl()
     }
 
     /// Whether `name` is a word of its code or its doc comments.
     pub fn mentions(&self, name: &str) -> bool {
         let mut texts = self.code.iter().chain([&self.doc]).chain(self.members.iter().map(|member| &member.doc));
         texts.any(|text| words(text).any(|word| word == name))
+    }
+
+    /// The lines that a lesson shows: the code without derives and private methods, and with `{ ... }` for the body of
+    /// a function.
+    pub fn listing(&self) -> Vec<String> {
+        let mut listing = Vec::new();
+        let mut lines = self.code.iter().filter(|line| !line.trim_start().starts_with("#[derive("));
+        // For the function whose signature is being read: where it begins in the listing, and the line that closes it.
+        let mut function = None;
+        while let Some(line) = lines.next() {
+            let code = line.trim_start();
+            if code.split(' ').find(|word| !["pub", "const", "async"].contains(word)) == Some("fn") {
+                function = Some((listing.len(), line.replace(code, "}")));
+            }
+            match function.take_if(|_| line.ends_with(['{', '}', ';'])) {
+                Some((start, closing)) if line.ends_with('{') => {
+                    listing.push(format!("{line} ... }}"));
+                    lines.find(|line| **line == closing);
+                    if self.is_inherent_impl() && !listing[start].trim_start().starts_with("pub ") {
+                        listing.truncate(start);
+                    }
+                }
+                _ => listing.push(line.clone()),
+            }
+        }
+        listing
+    }
+
+    fn is_inherent_impl(&self) -> bool {
+        self.keyword == "impl" && self.declaration().is_some_and(|line| !line.contains(" for "))
     }
 
     fn add_member(&mut self, line: &str, doc: String) {
@@ -151,6 +180,55 @@ impl Debug for Error {}
         assert_eq!(names, [("", "", true), ("use", "a", false), error, long, ("impl", "Debug", false)]);
         assert_eq!((&*items[0].doc, &*items[2].doc), ("A module.\n", "Why it failed.\n\nMore.\n"));
         assert_eq!(items[2].code.len(), 8, "{:?}", items[2].code);
+    }
+
+    #[test]
+    fn a_listing_has_no_derives_function_bodies_or_private_methods() {
+        let source = "\
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Key {
+    pub hash: fn(u8) -> u8,
+}
+pub trait Lock {
+    fn take(&self);
+    fn idle(&self) {}
+    async fn renew(
+        &self,
+    ) -> bool {
+        if self.is_held() {
+            return true;
+        }
+        false
+    }
+    fn release(&self);
+}
+impl Key {
+    pub const fn one() -> u8 {
+        1
+    }
+    fn private() -> u8 {
+        2
+    }
+}
+";
+        let expected = "\
+#[non_exhaustive]
+pub struct Key {
+    pub hash: fn(u8) -> u8,
+}
+pub trait Lock {
+    fn take(&self);
+    fn idle(&self) {}
+    async fn renew(
+        &self,
+    ) -> bool { ... }
+    fn release(&self);
+}
+impl Key {
+    pub const fn one() -> u8 { ... }
+}";
+        assert_eq!(Vec::from_iter(items(source).iter().flat_map(Item::listing)).join("\n"), expected);
     }
 
     #[test]

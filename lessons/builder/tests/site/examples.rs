@@ -195,11 +195,11 @@ fn insets_show_logs_as_cells_and_the_drawings_of_algorithms() {
 #[test]
 #[ignore = "push tier: needs Chromium"]
 fn a_choice_of_the_closing_question_says_why_only_when_it_is_picked() {
-    let browser = at_page("ch07/raft.html");
+    let browser = at_page("ch03/exactly_once.html");
     assert!(!browser.text(".choices").contains("Right."));
     browser.click(".choices > ol > li:nth-child(2) button");
-    browser.sees(".choices .is-wrong", "Wrong. Raft never merges logs");
+    browser.sees(".choices .is-wrong", "Wrong. TCP resends only while");
     assert!(!browser.text(".choices").contains("Right."));
-    browser.click(".choices > ol > li:nth-child(1) button");
-    browser.finds(".choices .is-right a[href$='#example-a_replaced_leader']");
+    browser.click(".choices > ol > li:nth-child(4) button");
+    browser.finds(".choices .is-right a[href$='#example-a_retry_is_new_data']");
 }

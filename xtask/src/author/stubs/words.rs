@@ -13,6 +13,9 @@ const COLUMNS: usize = 200;
 /// The heading of a section that no syllabus asks for begins with this.
 const OPTIONAL: &str = "Optional:";
 
+/// The ids of the sections at the end of a chapter that a syllabus does not assign either.
+const UNASSIGNED: [&str; 4] = ["practice", "written-problems", "what-to-read-next", "sources"];
+
 /// A page of the lessons.
 pub(super) struct Page(render::Page);
 
@@ -38,7 +41,7 @@ impl Page {
         self.0.range(section).is_some()
     }
 
-    /// The words of the whole page, without the fine print and the optional sections.
+    /// The words of the whole page, without the fine print and the sections that are not assigned.
     pub fn words(&self) -> usize {
         self.words_in(0..self.end())
     }
@@ -56,11 +59,13 @@ impl Page {
         self.0.range(stages::FINE_PRINT).map_or(self.0.lines.len(), |lines| lines.start)
     }
 
-    /// The lines of each optional section, with its subsections.
-    fn optional_sections(&self) -> Vec<Range<usize>> {
+    /// The lines of each section that is optional or [`UNASSIGNED`], with its subsections.
+    fn unassigned_sections(&self) -> Vec<Range<usize>> {
         let sections = self.0.sections.iter().enumerate();
-        let optional = sections.filter(|(_, section)| self.text_of(section.line).starts_with(OPTIONAL));
-        optional.map(|(index, _)| self.0.range_at(index)).collect()
+        let unassigned = sections.filter(|(_, section)| {
+            self.text_of(section.line).starts_with(OPTIONAL) || UNASSIGNED.contains(&section.id.as_str())
+        });
+        unassigned.map(|(index, _)| self.0.range_at(index)).collect()
     }
 
     fn text_of(&self, line: usize) -> String {
@@ -68,8 +73,8 @@ impl Page {
     }
 
     fn words_in(&self, lines: Range<usize>) -> usize {
-        let optional = self.optional_sections();
-        let required = lines.filter(|line| !optional.iter().any(|section| section.contains(line)));
+        let unassigned = self.unassigned_sections();
+        let required = lines.filter(|line| !unassigned.iter().any(|section| section.contains(line)));
         let text = required.map(|line| self.text_of(line)).collect::<Vec<_>>().join("\n");
         text.split_whitespace().filter(|word| word.chars().any(char::is_alphanumeric)).count()
     }
@@ -95,5 +100,13 @@ mod tests {
         let markdown = "# Title\n\n## Optional: old\n\nnot these\n\n### Part\n\nnor these\n\n## Optional fields\n\n\
                         Optional: counted\n\n### Optional: sources\n\nnor these\n";
         assert_eq!(Page(render::render(markdown, COLUMNS)).words(), 5);
+    }
+
+    #[test]
+    fn the_self_test_counts_but_not_the_problems_and_lists_that_follow_it() {
+        let markdown = "# Title\n\n## Self-test {#self-test}\n\none two\n\n## Practice {#practice}\n\nnot these\n\n\
+                        ## Written problems {#written-problems}\n\nnor these\n\n## What to read next\n\nnor these\n\n\
+                        ## Sources\n\nnor these\n";
+        assert_eq!(Page(render::render(markdown, COLUMNS)).words(), 4);
     }
 }

@@ -83,8 +83,8 @@ export function marks(session, scene, commands) {
   const { run, answer, violations, slider_end_us } = session;
   // The keyboard reaches the same places from the lists of moves and promises.
   const mark = (kind, at_us, title, onclick) =>
-    at_us <= slider_end_us &&
-    make(`button.mark.${kind}`, { style: `left: ${(100 * at_us) / Math.max(1, slider_end_us)}%`, tabindex: -1,
+    at_us <= slider_end_us
+    && make(`button.mark.${kind}`, { style: `left: ${(100 * at_us) / Math.max(1, slider_end_us)}%`, tabindex: -1,
       "aria-label": title, title, onclick });
   const ofEvent = (kind, event, words) =>
     mark(kind, event.at_us, `${ms(event.at_us)}: ${words}`, () => commands.goToEvent(event.id));

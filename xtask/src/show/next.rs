@@ -208,8 +208,8 @@ pub(super) fn advice(
     let failure = check_to_explain(result);
     let next = edit(context, exercise, "") + &guide::read_first(paint, before);
     let debug =
-        failure.filter(|check| opens_in_debug(check)).map(|_| format!("cargo xtask debug {}, or ", exercise.id));
-    let help = format!("{}   {}cargo xtask hint {}\n", paint.dim("help:"), debug.unwrap_or_default(), exercise.id);
+        failure.filter(|check| opens_in_debug(check)).map(|_| format!("`cargo xtask debug {}` or ", exercise.id));
+    let help = format!("{}   {}`cargo xtask hint {}`\n", paint.dim("help:"), debug.unwrap_or_default(), exercise.id);
     match view {
         Some(view) if view.has_a_task() && failure.is_none() => {
             format!("{next}{}{}\n", lesson(context, &view), view.status())

@@ -378,7 +378,7 @@ mod stages {
             "the end ◀\n\n✗ Failed check: It is retried\n  No reply came.\n  promise   It is sent (stage 1)\n",
             "  note      line 3: a sleep\n",
             "next:   edit ",
-            "lesson: cargo xtask lesson first/once\nhelp:   cargo xtask debug first, or cargo xtask hint first\n",
+            "lesson: cargo xtask lesson first/once\nhelp:   `cargo xtask debug first` or `cargo xtask hint first`\n",
             "first, stage 2 of 3: Ask again (5 of 7 points)\n0 of 2 chapters passed\n",
         ];
         has_in_order(&text, &parts);

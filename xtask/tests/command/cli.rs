@@ -424,7 +424,7 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
         assert!(trace["traceEvents"].as_array().is_some_and(|all| all.len() > events), "{trace}");
     }
     let shown = checkout.run(&["check", "flaky_rpc"]).exits(1).stdout;
-    assert!(shown.contains("\nhelp:   cargo xtask debug flaky_rpc, or ") && !shown.contains("\npage:"), "{shown}");
+    assert!(shown.contains("\nhelp:   `cargo xtask debug flaky_rpc` or ") && !shown.contains("\npage:"), "{shown}");
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
     let passed = checkout.run(&["check", "flaky_rpc"]).exits(0).stdout;
     assert!(!checkout.root.join(".faultlines/stories/flaky_rpc").exists());

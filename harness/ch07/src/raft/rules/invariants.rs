@@ -267,7 +267,15 @@ impl Invariants {
         // Only entries of the current term are committed by counting their replicas (§5.4.2 of the Raft paper).
         if last_term == view.term && term_record.held[node] < view.log.last() {
             Rc::make_mut(term_record).held[node] = view.log.last();
-            self.commit(&view.log, view.term, self.counted_by(step));
+            if view.role == Role::Leader {
+                // A sole member can commit entries and begin the next change in the same handler.
+                for (voters, last) in view.log.replaced_voters(step.before.view.log.last(), step.before.voters) {
+                    if view.log.entry(last).is_some_and(|entry| entry.term == view.term) {
+                        self.commit(&view.log, view.term, voters, last);
+                    }
+                }
+            }
+            self.commit(&view.log, view.term, self.counted_by(step), view.log.last());
         }
     }
 
@@ -300,9 +308,10 @@ impl Invariants {
         }
     }
 
-    /// A node holds more entries of its own term than before. Records what a majority holds by now.
-    fn commit(&mut self, log: &Log, term: Term, voters: Voters) {
-        let Some(count) = voters.reached(&self.terms[&term].held).checked_sub(log.snapshot_index()) else { return };
+    /// A node holds more entries of its own term than before. Records what a majority holds by now, up to `last`.
+    fn commit(&mut self, log: &Log, term: Term, voters: Voters, last: Index) {
+        let reached = voters.reached(&self.terms[&term].held).min(last);
+        let Some(count) = reached.checked_sub(log.snapshot_index()) else { return };
         let entries = &log.entries[..(count as usize).min(log.entries.len())];
         // Two logs may have snapshots of different lengths, so they are compared after the longer one. This gives that
         // position in `prefix.entries`, and the part of `entries` from there on.

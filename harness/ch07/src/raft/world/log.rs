@@ -19,6 +19,13 @@ pub struct Log {
 }
 
 impl Log {
+    /// The configurations that the entries after `index` have replaced, each with the last entry that was appended under
+    /// it. `first` is the configuration at `index`.
+    pub fn replaced_voters(&self, index: Index, first: Voters) -> impl Iterator<Item = (Voters, Index)> {
+        let later = self.voters.iter().filter(move |(at, _)| *at > index);
+        later.scan(first, |current, (at, next)| Some((std::mem::replace(current, *next), at - 1)))
+    }
+
     /// The index of the last compacted entry, or 0.
     pub(crate) fn snapshot_index(&self) -> Index {
         let (index, _) = self.cut;
@@ -194,5 +201,13 @@ mod tests {
     fn logs_that_differ_only_in_what_is_left_out_have_the_same_summary() {
         assert!(log((0, 0), &[7, 8, 9]).summary() == log((0, 0), &[5, 6, 9]).summary());
         assert!(log((0, 0), &[8, 9]).summary() != log((0, 0), &[6, 9]).summary());
+    }
+
+    #[test]
+    fn a_configuration_counts_for_the_entries_before_the_next_one() {
+        let [one, two, three] = [1, 2, 3].map(Voters::everybody);
+        let log = Log { voters: vec![(2, three), (5, one), (8, two)], ..Log::default() };
+        assert_eq!(Vec::from_iter(log.replaced_voters(3, three)), [(three, 4), (one, 7)]);
+        assert_eq!(log.replaced_voters(8, two).count(), 0);
     }
 }

@@ -217,18 +217,21 @@ fn of_list(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
 
 /// The changes of items that have kept their places. Items that change alike are named together.
 fn of_items(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
-    let mut groups: Vec<(Vec<String>, (&str, &str))> = Vec::new();
+    struct Group<'a> {
+        indices: Vec<String>,
+        change: Vec<String>,
+        first: (&'a str, &'a str),
+    }
+    let mut groups: Vec<Group<'_>> = Vec::new();
     for (index, (old, new)) in old.iter().zip(new).enumerate().filter(|(_, (old, new))| old != new) {
         let change = changes(path, old, new);
-        match groups.iter_mut().find(|(_, (old, new))| changes(path, old, new) == change) {
-            Some((indices, _)) => indices.push(index.to_string()),
-            None => groups.push((vec![index.to_string()], (old, new))),
+        match groups.iter_mut().find(|group| group.change == change) {
+            Some(group) => group.indices.push(index.to_string()),
+            None => groups.push(Group { indices: vec![index.to_string()], change, first: (old, new) }),
         }
     }
-    groups
-        .into_iter()
-        .flat_map(|(indices, (old, new))| changes(&format!("{path}[{}]", listed(indices)), old, new))
-        .collect()
+    let told = |Group { indices, first: (old, new), .. }| changes(&format!("{path}[{}]", listed(indices)), old, new);
+    groups.into_iter().flat_map(told).collect()
 }
 
 fn of_map(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {

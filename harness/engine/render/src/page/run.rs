@@ -23,6 +23,10 @@ use crate::steps::SteppedRun;
 /// A page begins with this many events, and is tried with fewer while it is too large.
 pub(super) const MAX_EVENTS: usize = 6_000;
 
+/// Comparing two large states takes a millisecond. So a check records the changes of only this many steps on each side
+/// of the opening one, and of those in its report. The others get theirs from the debugger.
+const COMPARED_STEPS: usize = 50;
+
 /// A page has at most this many faults from before its events.
 const MAX_EARLIER_FAULTS: usize = 100;
 
@@ -181,15 +185,19 @@ impl<'a> Run<'a> {
     pub fn recording(&self, is_short: bool) -> Recording {
         let steps = self.steps_up_to(MAX_EVENTS);
         let mut recording = Recording::default();
-        recording.digest = digest(self.story.trace);
+        // Only the debugger compares two runs.
+        recording.digest = if sim::trail::is_enabled() { digest(self.story.trace) } else { 0 };
         recording.is_of_calls = self.is_of_calls();
         recording.opening = self.opening(&steps);
         recording.focus = self.focus;
-        recording.steps = steps.iter().map(|step| self.recorded(step, is_short)).collect();
+        let compared_steps = if sim::trail::is_enabled() { usize::MAX } else { COMPARED_STEPS };
+        let has_changes =
+            |step: &PageStep| step.is_reported || step.number.abs_diff(recording.opening) <= compared_steps;
+        recording.steps = steps.iter().map(|step| self.recorded(step, is_short, has_changes(step))).collect();
         recording
     }
 
-    fn recorded(&self, step: &PageStep, is_short: bool) -> RecordedStep {
+    fn recorded(&self, step: &PageStep, is_short: bool, has_changes: bool) -> RecordedStep {
         let trace = self.story.trace;
         let mut recorded = RecordedStep::default();
         recorded.number = step.number;
@@ -200,7 +208,8 @@ impl<'a> Run<'a> {
         recorded.sender = step.cause.other.map(|(number, _)| number);
         // The state that is recorded is that after the whole handler, which a crash has kept the node from reaching.
         let is_interrupted = trace.inspection.interrupted.iter().any(|it| step.handlers.contains(&it.change));
-        if !is_interrupted
+        if has_changes
+            && !is_interrupted
             && let Some((before, after)) = self.handlers.as_ref().and_then(|run| run.steps[step.number - 1].states)
         {
             recorded.outcomes.extend(changes("", before, after).into_iter().map(Outcome::Change));

@@ -39,6 +39,8 @@ pub enum Body {
     Status(Option<u64>),
     Data(Data),
     Step(u64, Request),
+    /// The backup has applied all steps before this one.
+    Applied(u64),
 }
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -106,7 +108,10 @@ impl Process for Node {
                     context.output(self.data.run(request));
                     *next += 1;
                 }
+                // Otherwise an old `Status` could make the primary send large steps again over a slow link.
+                context.send(from, (number, Body::Applied(*next)));
             }
+            Body::Applied(next) => self.steps = self.steps.split_off(&next),
             _ => {}
         }
     }

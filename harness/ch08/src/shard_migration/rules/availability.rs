@@ -64,11 +64,14 @@ pub fn undisturbed(history: &History, evidence: &mut Evidence) -> Verdict {
             _ => false,
         };
         let is_served = groups.up.get(&node).is_some_and(|group| group.view.serves(shard));
+        // It may hold the shard by an earlier assignment, and have to pass it on before it gets it back.
+        let mut later_owners = groups.path(shard, groups.assignments.len()).skip_while(|owner| *owner != node);
         // The contract demands no answer to a late copy (fine print "Clients"), or if the shard has to leave before the
         // deadline ("Leaving"). A group that does not serve the shard is left to the rule for redirects.
         if done.has(request.id)
             || !is_served
             || groups.assignments.last().is_none_or(|latest| latest.owner(shard) != node)
+            || later_owners.any(|owner| owner != node)
             || history.facts[index..].iter().take_while(is_before_deadline).any(reassigns_the_shard)
         {
             continue;

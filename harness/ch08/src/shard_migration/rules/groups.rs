@@ -193,10 +193,12 @@ impl Groups {
         self.see(observed.node, &observed.fact);
     }
 
-    /// The groups that a shard was assigned to since its owner last served it, up to the assignment with this number.
+    /// The last owner that has served a shard and the groups that it was assigned to since, up to the assignment with this
+    /// number. An owner that has got the shard back may still hold it by the earlier assignment, so the path begins there.
     pub fn path(&self, shard: Shard, known: usize) -> impl Iterator<Item = NodeId> {
         // Assignments are counted from one. The path of a shard that was never served begins with the first.
-        let since = self.settled[usize::from(shard.0)].max(1) - 1;
+        let [_, began] = self.began[usize::from(shard.0)];
+        let since = began.max(1) - 1;
         self.assignments[since.min(known)..known].iter().map(move |assignment| assignment.owner(shard))
     }
 

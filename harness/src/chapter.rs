@@ -48,7 +48,7 @@ macro_rules! chapter {
         }
 
         /// The exercises of this chapter, with the learner's code in separate processes.
-        pub fn remotes() -> ::std::vec::Vec<$crate::grade::Named> {
+        pub fn remotes() -> ::std::vec::Vec<$crate::exercise::Named> {
             ::std::vec::Vec::from([$(#[cfg(feature = $feature)] ($feature, (|| $id::remote().with_titles(TITLES)) as fn() -> _),)*])
         }
 
@@ -76,10 +76,10 @@ macro_rules! chapter {
                         #[cfg(feature = $feature)]
                         // The branch that a constant does not take is not compiled.
                         ($feature, const {
-                            if $crate::isolation::is_listed(option_env!("FAULTLINES_ISOLATED"), $feature) {
+                            if $crate::grade::isolation::is_listed(option_env!("FAULTLINES_ISOLATED"), $feature) {
                                 (|| {
                                     let serve = $d $krate::serve!($id, $d package::$id);
-                                    $crate::isolation::isolate($feature, $d $krate::$id::remote, serve).with_titles($d $krate::TITLES)
+                                    $crate::grade::isolation::isolate($feature, $d $krate::$id::remote, serve).with_titles($d $krate::TITLES)
                                 }) as fn() -> _
                             } else {
                                 (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _

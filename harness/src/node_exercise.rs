@@ -1,4 +1,4 @@
-//! Macros for the code that is the same in every exercise with nodes.
+//! The code that is the same in every exercise with nodes.
 
 /// Defines the functions through which the course uses an exercise with nodes: `exercise`, `sim`, `remote` and `serve`.
 ///
@@ -49,31 +49,5 @@ macro_rules! node_exercise {
         ) -> ::sim::Local<$workload, $node> where $($bounds)+ {
             ::sim::Local::new(configs, $view)$(.with_wire($($wire),+))?
         }
-    };
-}
-
-/// Gives the named items of a [`Workload`](crate::processes::Workload) their usual definitions. The trait can't have
-/// these as defaults, because each needs a bound that the trait does not ask for.
-///
-/// | item | definition | what it needs |
-/// |---|---|---|
-/// | `ASK_DATA` | A token identifies a request by its data, so the request can be reworded. | `Ask` is `Debug`. |
-/// | `SOURCE` | `replay --as-test` prints requests as Rust. | `Ask` and `Extra` are `Serialize`. |
-/// | `configs` | The nodes have no configuration. | `Config` is `()`. |
-#[macro_export]
-macro_rules! workload_defaults {
-    (@ASK_DATA) => {
-        const ASK_DATA: $crate::processes::Data<Self::Ask> = ::std::fmt::Debug::fmt;
-    };
-    (@SOURCE) => {
-        const SOURCE: Option<$crate::simulation::Source<Self::Ask, Self::Extra>> = $crate::simulation::Source::BY_SERDE;
-    };
-    (@configs) => {
-        fn configs(schedule: &$crate::processes::Schedule<Self>) -> Vec<()> {
-            vec![(); schedule.setup.nodes]
-        }
-    };
-    ($($item:ident),+) => {
-        $($crate::workload_defaults!(@$item);)+
     };
 }

@@ -1,4 +1,4 @@
-// Draws the picture of an example: a line for each actor, and a row for each mark. `xtask::course::timeline` makes the
+// Draws the picture of an example: a line for each actor, and a row for each mark. `course::timeline` makes the
 // marks.
 // The page of a failure embeds this script too, with marks of its own.
 //

@@ -34,11 +34,9 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
+use author::prove::specimen;
 use clap::{Parser, ValueEnum};
-use xtask::Course;
-use xtask::author::prove::specimen;
-use xtask::course::{Chapter, Exercise, checkout};
-
+use course::{Chapter, Course, Exercise, checkout};
 use terminal::Terminal;
 
 #[path = "waits/book.rs"]

@@ -5,9 +5,8 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
+use build::sandbox::Permission;
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
-
-use crate::system::web_address::{SiteAddress, WebAddress};
 
 mod overview;
 
@@ -65,30 +64,36 @@ pub enum Command {
     #[command(disable_help_flag = true)]
     Sheet(PassedOn),
     /// Update the course, keeping your work
-    Update(UpdateArgs),
+    #[command(disable_help_flag = true)]
+    Update(PassedOn),
     /// Create a copy of the course for students, without the solutions
-    Handout(HandoutArgs),
+    #[command(disable_help_flag = true)]
+    Handout(PassedOn),
     /// Grade a class's submissions (see `grade --help`)
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
     /// Create a new exercise by copying an existing one that passes `prove`
-    New(NewArgs),
+    #[command(disable_help_flag = true)]
+    New(PassedOn),
     /// Regenerate the stubs from the reference solutions, and update every list of exercises
-    Stubs(StubsArgs),
+    #[command(disable_help_flag = true)]
+    Stubs(PassedOn),
     /// Test the checks against solutions, stubs, mutants, variants and null implementations
-    Prove(ProveArgs),
+    #[command(disable_help_flag = true)]
+    Prove(PassedOn),
     /// Run the course's own quick tests, plus any tests that your changes could affect
-    Test(TestArgs),
+    #[command(disable_help_flag = true)]
+    Test(PassedOn),
     /// Run all of the course's own tests, including `prove`
-    Ci(CiArgs),
+    #[command(disable_help_flag = true)]
+    Ci(PassedOn),
 }
 
 impl Command {
     /// Whether cargo is needed for this command.
     pub fn compiles(&self) -> bool {
-        use Command::{Handout, Hint, List, New, Project, Question, Reset, Solution, Stubs, Syllabus, Update};
-        let only_reads = matches!(self, List(_) | Hint(_) | Question(_) | Solution(_));
-        !only_reads && !matches!(self, Syllabus(_) | Reset(_) | Stubs(_) | Handout(_) | Update(_) | New(_) | Project(_))
+        use Command::{Hint, List, Project, Question, Reset, Solution, Syllabus};
+        !matches!(self, List(_) | Hint(_) | Question(_) | Solution(_) | Syllabus(_) | Reset(_) | Project(_))
     }
 
     /// Whether the reference solutions are needed for this command.
@@ -261,7 +266,7 @@ pub struct ReplayArgs {
     pub as_test: bool,
 }
 
-/// For a command that is a program of its own: only that program knows what can be asked. See [`crate::build::handover`].
+/// For a command that is a program of its own: only that program knows what can be asked. See [`crate::handover`].
 #[derive(Clone, Debug, Default, Args)]
 pub struct PassedOn {
     /// Passed on as they are
@@ -334,151 +339,6 @@ pub struct ProjectArgs {
     pub name: String,
 }
 
-/// `update`.
-#[derive(Clone, Debug, Default, Args)]
-pub struct UpdateArgs {
-    /// Where to get the new version: an archive, a folder, or a git branch, tag or commit (default: what `git pull`
-    /// would fetch)
-    #[arg(value_name = "ARCHIVE|GIT-REF")]
-    pub from: Option<PathBuf>,
-    /// Update even if that version is older than yours
-    #[arg(long)]
-    pub downgrade: bool,
-    /// Resolve conflicts in favour of the new version, keeping backups of your files
-    #[arg(long)]
-    pub replace: bool,
-    /// Use the launcher's version even if it may be older than yours
-    #[arg(long, hide = true)]
-    pub same_version: bool,
-}
-
-/// `handout`.
-#[derive(Clone, Debug, Args)]
-pub struct HandoutArgs {
-    /// Where to write the handout: a new or empty folder, or an earlier handout to replace
-    #[arg(value_name = "DIR")]
-    pub folder: PathBuf,
-    /// URL where students can get the handout (default: `repository` in course.toml)
-    #[arg(long, value_name = "URL")]
-    pub repository: Option<WebAddress>,
-    /// URL of your published book, which the examples and puzzles link to (default: `site` in course.toml)
-    #[arg(long, value_name = "URL")]
-    pub site: Option<SiteAddress>,
-    /// Include the reference solutions as WebAssembly so that examples and puzzles run (this lets students study how
-    /// the solutions behave)
-    #[arg(long)]
-    pub nodes: bool,
-    /// The syllabus that students follow unless they choose another
-    #[arg(long, value_name = "NAME")]
-    pub syllabus: Option<String>,
-    /// The week of the syllabus that students start at
-    #[arg(long, value_name = "N", requires = "syllabus")]
-    pub week: Option<u32>,
-}
-
-/// `new`.
-#[derive(Clone, Debug, Args)]
-pub struct NewArgs {
-    /// Name of the new exercise, in snake_case
-    #[arg(value_name = "ID")]
-    pub id: String,
-    /// The chapter to add it to
-    #[arg(long, value_name = "CHAPTER")]
-    pub chapter: String,
-    /// Copy this exercise instead of the small template for simulated nodes. Try flaky_rpc for async code, or
-    /// consistent_hashing for functions with property tests
-    #[arg(long, value_name = "EXERCISE")]
-    pub like: Option<String>,
-}
-
-/// `stubs`.
-#[derive(Clone, Debug, Default, Args)]
-pub struct StubsArgs {
-    /// Report what is out of date without changing anything
-    #[arg(long)]
-    pub check: bool,
-}
-
-/// `prove`.
-#[derive(Clone, Debug, Default, Args)]
-pub struct ProveArgs {
-    /// The exercises to prove (default: all)
-    #[arg(value_name = "EXERCISE")]
-    pub exercises: Vec<String>,
-    /// Number of seeds. Correct code must pass with seeds 1 to N, and wrong code must fail with seed 1. Some mutants
-    /// are run with the other seeds too
-    #[arg(long, value_name = "N", default_value_t = 3)]
-    pub seeds: u64,
-    /// Play many more random moves against correct code, to check that `play` never reports a false failure
-    #[arg(long)]
-    pub deep: bool,
-    /// For only one mutant in eight, verify that it passes the stages before the one that should catch it
-    #[arg(long, conflicts_with_all = ["deep", "kills", "seeded"])]
-    pub quick: bool,
-    /// Run only a fixed sample of the mutants: those used in the lesson, plus one per check
-    #[arg(long, conflicts_with_all = ["causes", "deep", "kills", "seeded"])]
-    pub sample: bool,
-    /// Also require the solutions and variants of the last release to pass (they are read from git)
-    #[arg(long)]
-    pub released: bool,
-    /// Skip the proof and show which scenarios catch each mutant, and which provide evidence that no other scenario
-    /// does
-    #[arg(long, requires = "exercises", conflicts_with_all = ["deep", "released", "seeds"])]
-    pub kills: bool,
-    /// Skip the proof and count the mutants whose diagram shows the first event where they diverge from correct code
-    #[arg(long, requires = "exercises", conflicts_with_all = ["deep", "kills", "quick", "released", "seeded", "seeds"])]
-    pub causes: bool,
-    /// Skip the proof, run only the mutants, and list the failure reports that break one of the five rules for reports
-    /// (exits with 1 if there are any)
-    #[arg(long, conflicts_with_all = ["causes", "deep", "kills", "quick", "released", "seeded", "seeds"])]
-    pub stories: bool,
-    /// Skip the proof and count the verdicts that depend on the seed, running correct code with 10 new seeds and 300
-    /// mutants with 5 (exits with 1 if correct code fails or more than 1% of the mutants pass)
-    #[arg(long, group = "seeded", conflicts_with_all = ["deep", "kills", "seeds"])]
-    pub luck: bool,
-    /// Skip the proof and run all checks on one specimen: solution, variant_NAME, mutant_NAME or stage_NAME (exits with
-    /// 1 if a check fails)
-    #[arg(long, value_name = "NAME", group = "seeded", requires = "exercises")]
-    #[arg(conflicts_with_all = ["deep", "json", "kills", "seeds"])]
-    pub specimen: Option<String>,
-    /// Seed for --specimen, or the base seed from which --luck derives its seeds and its sample (default: 1)
-    #[arg(long, value_name = "N", requires = "seeded")]
-    pub seed: Option<u64>,
-    /// Print only a JSON object (schema: faultlines/prove/v1, faultlines/kills/v1, faultlines/causes/v1,
-    /// faultlines/stories/v1 or faultlines/luck/v1)
-    #[arg(long)]
-    pub json: bool,
-}
-
-/// `test`.
-#[derive(Clone, Debug, Default, Args)]
-pub struct TestArgs {
-    /// Test every crate and every solution, regardless of what has changed
-    #[arg(long)]
-    pub all: bool,
-}
-
-/// `ci`.
-#[derive(Clone, Debug, Default, Args)]
-pub struct CiArgs {
-    /// Also run `prove` with two more seeds, and grade all of the course's correct and malicious test programs in the
-    /// sandbox
-    #[arg(long)]
-    pub deep: bool,
-    /// Run only the pre-push tier, which uses a fixed sample of the mutants and skips most of the slowest tests
-    #[arg(long, conflicts_with = "deep")]
-    pub push: bool,
-    /// Skip the tests that `cargo xtask test` runs. If `test --all` has passed on the same code, skip its tests too
-    #[arg(long)]
-    pub rest: bool,
-    /// Prove only what could be affected by the changes since COMMIT (without COMMIT: by your unpushed changes)
-    #[arg(long, value_name = "COMMIT")]
-    pub changed: Option<Option<String>>,
-    /// Start over instead of resuming an interrupted or failed run on the same code
-    #[arg(long)]
-    pub fresh: bool,
-}
-
 /// Reads `20..80`, or `50` for `50..50`.
 ///
 /// # Errors
@@ -491,17 +351,34 @@ pub fn delay_ms(text: &str) -> Result<(u64, u64), String> {
     })
 }
 
-/// The option of every command that has `--root`.
-#[derive(Clone, Copy, Debug, Default, Args)]
-pub struct Permission {
-    /// Run the code in DIR even if this machine has no sandbox. It then has all your permissions
-    #[arg(long)]
-    pub allow_unsandboxed: bool,
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_commands_that_need_solutions_are_known() {
+        let needs = |line: &str| Cli::parse_from(format!("xtask {line}").split(' ')).command.needs_solutions();
+        for line in
+            ["solution a", "check --solutions", "play a --solutions", "run a --solutions", "prove", "stubs", "ci"]
+        {
+            assert!(needs(line), "{line}");
+        }
+        for line in [
+            "check",
+            "watch",
+            "hint",
+            "lesson a",
+            "book",
+            "sheet",
+            "reset a",
+            "play a",
+            "run a",
+            "grade --one .",
+            "update",
+        ] {
+            assert!(!needs(line), "{line}");
+        }
+    }
 
     #[test]
     fn a_delay_is_a_number_or_a_range_that_does_not_run_backwards() {

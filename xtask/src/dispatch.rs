@@ -4,18 +4,15 @@ use std::env;
 use std::path::Path;
 use std::process::{self, ExitCode};
 
-use crate::author::{ci, new, prove, stubs};
-use crate::build::modules;
-use crate::build::{fresh, handover};
-use crate::cli::{Cli, Command};
-use crate::course::checkout;
-use crate::instructor::handout;
-use crate::learner::{
-    check, habits, hint, lesson, list, project, question, real, replay, reset, solution, syllabus, update, watch,
+use build::{fresh, handover};
+use course::{Context, checkout};
+use system::{Exit, Failure, Paint, interrupt, invocation};
+
+use crate::cli::{Cli, Command, PassedOn};
+use crate::commands::{
+    check, habits, hint, lesson, list, project, question, real, replay, reset, solution, syllabus, watch,
 };
-use crate::show::help;
-use crate::system::{interrupt, invocation};
-use crate::{Context, Exit, Failure, Paint};
+use crate::help;
 
 /// The whole of `cargo xtask`.
 pub fn main() -> ExitCode {
@@ -27,10 +24,7 @@ pub fn main() -> ExitCode {
     let command = env::args_os().nth(1).unwrap_or_default();
     let status =
         habits::refuse_other_name_for_check(&command.to_string_lossy()).and_then(|()| run(invocation::parse()));
-    status.unwrap_or_else(|failure| {
-        eprintln!("{failure}");
-        Exit::BadQuestion.into()
-    })
+    system::exit_code(status)
 }
 
 /// The page of help that is asked for, if it is that of a program which would have to be compiled first.
@@ -40,42 +34,43 @@ fn stored_help() -> Option<&'static str> {
 }
 
 fn run(cli: Cli) -> Result<ExitCode, Failure> {
-    if let Command::Update(args) = &cli.command {
-        return update::run(&checkout::root()?, args).map(ExitCode::from);
-    }
-    let context = Context::load()?;
+    let context = match cli.command {
+        // `course.toml` may be half way between two versions.
+        Command::Update(_) => Context::without_course(checkout::root()?),
+        _ => Context::load()?,
+    };
     if cli.command.needs_solutions() {
         checkout::need_solutions(&context.root)?;
     }
     if cli.command.compiles() && fresh::touch_changed_files(&context) {
         return rebuild_and_rerun(&context);
     }
+    // The programs that we hand over to have their own exit statuses.
+    let hand_over = |tool, passed: &PassedOn| handover::run(&context.root, tool, &passed.args);
+    let hand_over_all = |tool| handover::run(&context.root, tool, &Vec::from_iter(env::args_os().skip(1)));
     let exit = match cli.command {
         Command::Check(args) => check::run(&context, &args),
-        Command::Test(args) => ci::test(&context, &args),
-        Command::Ci(args) => ci::run(&context, &args),
-        // The programs that we hand over to have their own exit statuses.
-        Command::Grade(args) => return handover::run(&context, handover::CLASS, &args),
-        Command::Play(args) => return handover::run(&context, handover::PLAY, &args),
-        Command::Debug(args) => return handover::run(&context, handover::DEBUGGER, &args),
-        Command::Sheet(args) => return handover::run(&context, handover::SHEET, &args),
-        Command::Prove(args) => prove::run(&context, &args),
-        Command::Replay(args) => replay::run(&context, &args),
-        Command::Run(args) => real::run(&context, &args),
-        Command::Project(args) => project::run(&context, &args),
+        Command::Watch(args) => watch::run(&context, &args),
         Command::List(args) => list::run(&context, &args),
         Command::Syllabus(args) => syllabus::run(&context, &args),
         Command::Hint(args) => hint::run(&context, &args),
         Command::Lesson(args) => lesson::run(&context, &args),
         Command::Question(args) => question::run(&context, &args),
-        Command::Book(args) => return handover::run(&context, handover::BOOK, &args),
         Command::Reset(args) => reset::run(&context, &args),
         Command::Solution(args) => solution::run(&context, &args),
-        Command::Watch(args) => watch::run(&context, &args),
-        Command::Stubs(args) => stubs::run(&context, &args),
-        Command::Handout(args) => handout::run(&context, &args, &|| modules::for_handout(&context)),
-        Command::Update(_) => unreachable!("an update runs before the course is read"),
-        Command::New(args) => new::run(&context, &args),
+        Command::Replay(args) => replay::run(&context, &args),
+        Command::Run(args) => real::run(&context, &args),
+        Command::Project(args) => project::run(&context, &args),
+        Command::Book(args) => return hand_over(handover::BOOK, &args),
+        Command::Debug(args) => return hand_over(handover::DEBUGGER, &args),
+        Command::Play(args) => return hand_over(handover::PLAY, &args),
+        Command::Sheet(args) => return hand_over(handover::SHEET, &args),
+        Command::Grade(args) => return hand_over(handover::CLASS, &args),
+        Command::Update(_) => return hand_over_all(handover::UPDATE),
+        Command::Handout(_) => return hand_over_all(handover::HANDOUT),
+        Command::New(_) | Command::Stubs(_) | Command::Prove(_) | Command::Test(_) | Command::Ci(_) => {
+            return hand_over_all(handover::AUTHOR);
+        }
     };
     exit.map(ExitCode::from)
 }

@@ -2,8 +2,7 @@
 
 use std::fs;
 
-use xtask::Course;
-use xtask::course::contract;
+use course::{Course, contract};
 
 /// The names in the `pub use` declarations of a module.
 fn exported(module: &str) -> Vec<&str> {

@@ -1,14 +1,14 @@
 //! A design that buys a good figure in a table of costs must show the price in another row, and be asked about it.
 
+use author::prove::specimen;
+use build::guest::{self, Guest};
+use build::programs::{BuildLock, Programs};
+use course::Context;
+use course::ungraded::CostTable;
 use report::ungraded::{Request, Response};
-use xtask::Context;
-use xtask::author::prove::specimen;
-use xtask::build::guest::{self, Guest};
-use xtask::build::programs::{BuildLock, Programs};
-use xtask::course::ungraded::CostTable;
-use xtask::supervise::grade::ungraded::ask;
-use xtask::system::files;
-use xtask::system::meter::Meter;
+use supervise::grade::ungraded::ask;
+use system::files;
+use system::meter::Meter;
 
 /// A few edits of one of our designs.
 struct Shortcut {

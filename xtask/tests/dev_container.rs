@@ -4,12 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use clap::Parser;
+use course::version::{File, Version};
+use course::{Context, playable};
 use serde::Deserialize;
-use xtask::Context;
 use xtask::cli::{Cli, Command};
-use xtask::course::playable;
-use xtask::course::version::{File, Version};
-use xtask::instructor::handout;
 
 const FILE: &str = ".devcontainer/devcontainer.json";
 

@@ -8,15 +8,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use author::prove::specimen::{self, Mutant};
+use course::source::Source;
+use course::{Context, Course, checkout};
 use report::Summary;
 use report::play::Request;
-use xtask::author::prove::specimen::{self, Mutant};
-use xtask::course::checkout;
-use xtask::course::source::Source;
-use xtask::supervise::play::Program;
-use xtask::system::lock::Lock;
-use xtask::system::meter::Meter;
-use xtask::{Context, Course, Paint, show};
+use supervise::play::Program;
+use system::Paint;
+use system::lock::Lock;
+use system::meter::Meter;
 
 /// How the list of what is given begins for a short run.
 const SHORT_RUN: &str = " steps are needed";

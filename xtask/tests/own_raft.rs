@@ -2,13 +2,13 @@
 //!
 //! The rules of `own_kv` judge the log between the two: its order, its standing, its leases and its recovery.
 
+use author::prove::specimen::{self, Kind, Specimen};
+use build::guest::{self, Guest, LogKind, OwnLog};
+use build::programs::{BuildLock, Programs};
+use course::Context;
 use report::{CheckResult, CheckStatus};
-use xtask::Context;
-use xtask::author::prove::specimen::{self, Kind, Specimen};
-use xtask::build::guest::{self, Guest, LogKind, OwnLog};
-use xtask::build::programs::{BuildLock, Programs};
-use xtask::supervise::{Job, grade};
-use xtask::system::meter::Meter;
+use supervise::{Job, grade};
+use system::meter::Meter;
 
 /// The other checks of `own_kv` ask for snapshots, which a store of stage 3 does not take.
 const CHECKS: [&str; 3] =

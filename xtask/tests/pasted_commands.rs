@@ -1,7 +1,7 @@
 //! Every command in a page, a doc comment or a message works when it is pasted into zsh, bash or PowerShell.
 //!
 //! A command that needs one of them has to name it: a block in its fence and in the paragraph before it, and any other
-//! command in its paragraph or message. A path that is known only at run time is quoted by `xtask::system::shell`.
+//! command in its paragraph or message. A path that is known only at run time is quoted by `system::shell`.
 //!
 //! The pages also name only commands and flags that the course has.
 
@@ -9,10 +9,10 @@ use std::fs;
 use std::path::Path;
 
 use clap::CommandFactory;
+use course::checkout::relative;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 use ra_ap_rustc_lexer::{FrontmatterAllowed, LiteralKind, TokenKind, tokenize};
 use xtask::cli::Cli;
-use xtask::course::checkout::relative;
 
 /// Outside a block of shell code, a command is known by its first word.
 const PROGRAMS: &str =
@@ -324,7 +324,7 @@ fn flags_of(cli: &clap::Command, name: &str) -> Option<Vec<String>> {
     let arguments = cli.find_subcommand(name)?.get_arguments();
     let mut flags: Vec<_> = arguments.filter_map(clap::Arg::get_long).map(|long| format!("--{long}")).collect();
     // A program of its own parses its arguments itself, and its help is stored.
-    let help = fs::read_to_string(testkit::root().join(format!("xtask/src/show/help/{name}.txt"))).unwrap_or_default();
+    let help = fs::read_to_string(testkit::root().join(format!("xtask/src/help/{name}.txt"))).unwrap_or_default();
     let options = help.lines().map(str::trim).filter(|line| line.starts_with('-'));
     flags.extend(options.filter_map(|line| line.split(' ').find(|word| word.starts_with("--"))).map(str::to_owned));
     Some(flags)

@@ -1,15 +1,15 @@
-//! `xtask::supervise::play` with a real grading program: whatever the code does, there is an answer in words.
+//! `supervise::play` with a real grading program: whatever the code does, there is an answer in words.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use course::source::Source;
+use course::{Context, Course, checkout, kept_plays, playable};
 use report::play::{Act, Answer, EndKind, Move, Request};
-use xtask::course::source::Source;
-use xtask::course::{checkout, kept_plays, playable};
-use xtask::supervise::play::Program;
-use xtask::system::meter::Meter;
-use xtask::{Context, Course, Paint};
+use supervise::play::Program;
+use system::Paint;
+use system::meter::Meter;
 
 fn context() -> Context {
     let root = checkout::root().expect("tests run in a checkout");

@@ -5,10 +5,10 @@ mod readme;
 use std::fs;
 use std::path::Path;
 
-use xtask::author::prove::released;
-use xtask::course::lineage::Number;
-use xtask::course::version;
-use xtask::system::git::Git;
+use author::prove::released;
+use course::lineage::Number;
+use course::version;
+use system::git::Git;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("xtask is a folder of the course")

@@ -9,9 +9,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use course::Budget;
 use report::CheckStatus::{self, Aborted, Holds, TimedOut, Undecided, Violated};
-use xtask::course::Budget;
-use xtask::supervise::{self, Job, Outcome};
+use supervise::{Job, Outcome};
 
 /// Runs the checks named after `--check`; what a check does is in its name.
 const SCRIPT: &str = r#"#!/bin/sh

@@ -63,12 +63,12 @@ impl SmallCourse {
 
     /// As if `check` had found that `first` passes.
     fn passed(&self) {
-        let source = xtask::course::progress::fingerprint(&self.path("exercises/ch01-one/src"), "first");
+        let source = course::progress::fingerprint(&self.path("exercises/ch01-one/src"), "first");
         let last = format!(
             r#"{{"status":"passed","points":{{"earned":3,"possible":3}},"checked_at_s":1,"source":"{source}"}}"#
         );
         let exercises = format!(r#"{{"first":{{"last":{last},"hints":0}}}}"#);
-        let json = format!(r#"{{"schema":"{}","exercises":{exercises}}}"#, xtask::course::progress::SCHEMA);
+        let json = format!(r#"{{"schema":"{}","exercises":{exercises}}}"#, course::progress::SCHEMA);
         self.write(".faultlines/progress.json", json);
     }
 
@@ -302,7 +302,7 @@ fn the_last_hint_offers_a_way_on_unless_there_are_no_solutions() {
 fn the_hints_of_a_stage_whose_promise_is_broken_follow_those_of_the_stage_at_hand() {
     let checkout = with_stages();
     let verdicts = r#"{"it_is_six":{"status":"holds","source":""},"it_works":{"status":"violated","promise":"it_is_six","source":""}}"#;
-    let schema = xtask::course::progress::SCHEMA;
+    let schema = course::progress::SCHEMA;
     checkout.write(
         ".faultlines/progress.json",
         format!(r#"{{"schema":"{schema}","exercises":{{"first":{{"promises":{verdicts}}}}}}}"#),
@@ -396,7 +396,8 @@ fn watch_without_a_terminal_points_to_check() {
 #[test]
 fn a_run_that_is_not_wanted_any_more_loses_its_grading_programs_and_keeps_cargo() {
     use std::time::Duration;
-    use xtask::system::interrupt::{self, Guarded};
+
+    use system::interrupt::{self, Guarded};
 
     let mut sleep = Command::new("sleep");
     sleep.arg("60");

@@ -4,14 +4,14 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use author::prove::specimen;
+use course::progress::Progress;
+use course::syllabus::choice::ChosenSyllabus;
+use course::syllabus::{Followed, Guide};
+use course::{Context, Course, chapter_page, checkout, stub};
 use report::Summary;
-use xtask::author::prove::specimen;
-use xtask::course::progress::Progress;
-use xtask::course::syllabus::choice::ChosenSyllabus;
-use xtask::course::syllabus::{Followed, Guide};
-use xtask::course::{chapter_page, checkout, stub};
-use xtask::system::lock::Lock;
-use xtask::{Context, Course, Paint, show};
+use system::Paint;
+use system::lock::Lock;
 
 /// The first `check` adds about 80 words. The summary of the chapter has a limit of its own.
 const MAX_WORDS: usize = 680;

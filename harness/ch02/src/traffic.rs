@@ -514,13 +514,13 @@ pub(crate) fn wrongly_sorted<S: PartialEq + fmt::Display>(
     Violation::of(title, happened, near(expected), near(answer)).about([node])
 }
 
-/// [Lowers](harness::short_run::lower) the times or counts in questions, if one is so large that it looks like an
+/// [Lowers](tell::short_run::lower) the times or counts in questions, if one is so large that it looks like an
 /// overflow.
 pub(crate) fn lower_if_extreme<'a>(numbers: impl Iterator<Item = &'a mut u64>) {
     const MIN_EXTREME: u64 = 10_000_000;
     let numbers: Vec<&mut u64> = numbers.collect();
     if numbers.iter().any(|number| **number >= MIN_EXTREME) {
-        harness::short_run::lower(numbers);
+        tell::short_run::lower(numbers);
     }
 }
 

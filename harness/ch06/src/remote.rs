@@ -4,8 +4,8 @@
 //! either hosts one node, or runs one script of changes and joins on a data type. [`play`] and [`nodes`] are the grader's
 //! side, and [`Served`] is the worker's.
 
-use harness::remote::{self, refuse, spawn};
 use harness::serve::{self, Service};
+use runtime::remote::{self, refuse, spawn};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::host::Host;

@@ -4,7 +4,9 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::{self, Command};
 
-use crate::{CARGO_FAILED, old_rust, out_of_memory, shown_build};
+use toolchain::{old_rust, out_of_memory, shown_build};
+
+use crate::CARGO_FAILED;
 
 /// The command, as cargo reports it.
 #[derive(Debug, PartialEq, Eq)]

@@ -16,19 +16,11 @@ use std::process::{self, Command};
 use std::time::SystemTime;
 
 use record::Record;
+use toolchain::rebuilding;
 
 mod cargo;
 mod greeting;
-#[path = "../../launcher/src/old_rust.rs"]
-mod old_rust;
-mod out_of_memory;
-#[allow(dead_code, reason = "the command reads the sign")]
-mod rebuilding;
 mod record;
-#[path = "../../../harness/support/fsync/src/retry.rs"]
-mod retry;
-#[path = "../../launcher/src/shown_build.rs"]
-mod shown_build;
 
 /// The exit status of `cargo run` if the program can't be built or started.
 const CARGO_FAILED: i32 = 101;
@@ -113,7 +105,7 @@ fn copy_beside(this: &Path, built: &Path, digest: &str) -> io::Result<PathBuf> {
     fs::copy(built, &draft)?;
     // After a power failure, a file may have its size and not its contents. Some network drives can't sync.
     let _ = File::options().write(true).open(&draft).and_then(|draft| draft.sync_all());
-    match retry::rename(&draft, &copy) {
+    match fs::rename(&draft, &copy) {
         Err(error) if !is_whole() => Err(error),
         _ => Ok(copy),
     }

@@ -20,6 +20,9 @@ const OF_A_PACKAGE: [&str; 2] = ["Cargo.toml", "build.rs"];
 /// The same for the workspace.
 const OF_THE_WORKSPACE: [&str; 2] = ["Cargo.lock", ".cargo/config.toml"];
 
+/// The folders of the sources that both the bootstrap and the command have.
+const SHARED: [&str; 2] = ["xtask/libraries/toolchain", "xtask/launcher"];
+
 /// The last line of a record. One that was cut short does not have it.
 const END: &str = "end\n";
 
@@ -71,7 +74,7 @@ impl Record {
             text += &format!("{stamp} {} {}\n", digest.as_deref().unwrap_or(UNKNOWN), path.display());
         }
         let draft = path.with_extension(process::id().to_string());
-        fs::write(&draft, text + END).and_then(|()| crate::retry::rename(&draft, path))
+        fs::write(&draft, text + END).and_then(|()| fs::rename(&draft, path))
     }
 
     /// The copy, if it is whole and was built from `root` as that is now.
@@ -156,12 +159,13 @@ fn set_date(file: &Path, date: SystemTime) -> io::Result<()> {
     File::options().read(true).write(cfg!(windows)).open(file)?.set_modified(date)
 }
 
-/// Gives a new date to the sources of the package `xtask`, so that cargo compiles `program` again. Returns whether any
-/// has got one. Its libraries keep theirs, because all of the grading code would be compiled again with them. So do the
-/// files that it shares with the bootstrap, or the next command would rebuild the bootstrap and ask cargo again.
+/// Gives a new date to the sources of the command, so that cargo compiles `program` again. Returns whether any has got
+/// one. Those in `harness` keep theirs, because all of the grading code would be compiled again with them. So do those
+/// that it shares with the bootstrap, or the next command would rebuild the bootstrap and ask cargo again.
 pub fn renew_command(root: &Path, program: &Path) -> bool {
-    let folder = root.join("xtask/src");
-    let own = sources_of(root, program).into_iter().flatten().filter(|source| source.starts_with(&folder));
+    let is_in = |source: &Path, folder: &str| source.starts_with(root.join(folder));
+    let is_own = |source: &PathBuf| is_in(source, "xtask") && !SHARED.iter().any(|folder| is_in(source, folder));
+    let own = sources_of(root, program).into_iter().flatten().filter(is_own);
     own.filter(|source| set_date(source, SystemTime::now()).is_ok()).count() > 0
 }
 

@@ -7,9 +7,7 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
-#[path = "../src/rebuilding.rs"]
-#[allow(dead_code, reason = "the bootstrap shows the sign")]
-mod rebuilding;
+use toolchain::rebuilding;
 
 const MANIFEST: &str = r#"
 [workspace]
@@ -22,6 +20,9 @@ edition = "2024"
 rust-version = "1.88"
 license = "MIT"
 publish = false
+
+[workspace.dependencies]
+toolchain = { path = "xtask/libraries/toolchain" }
 
 [profile.bootstrap]
 inherits = "dev"
@@ -55,14 +56,15 @@ impl Workspace {
         fs::remove_dir_all(&root).ok();
         let workspace = Workspace { root };
         let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let of_bootstrap =
-            ["main", "cargo", "greeting", "out_of_memory", "rebuilding", "record"].map(|it| format!("src/{it}.rs"));
-        let of_bootstrap = of_bootstrap.iter().map(String::as_str).chain(["Cargo.toml"]);
-        let of_bootstrap = Vec::from_iter(of_bootstrap.map(|file| format!("xtask/bootstrap/{file}")));
-        let of_launcher = ["old_rust.rs", "shown_build.rs"].map(|file| format!("xtask/launcher/src/{file}"));
-        let others = ["harness/support/fsync/src/retry.rs", ".cargo/config.toml", "Cargo.lock"];
-        for path in of_bootstrap.iter().chain(&of_launcher).map(String::as_str).chain(others) {
-            workspace.write(path, &fs::read_to_string(course.join(path)).expect("the course has it"));
+        for (folder, files) in [
+            ("", ".cargo/config.toml Cargo.lock"),
+            ("xtask/bootstrap/", "Cargo.toml src/main.rs src/cargo.rs src/greeting.rs src/record.rs"),
+            ("xtask/libraries/toolchain/", "Cargo.toml src/lib.rs src/out_of_memory.rs src/rebuilding.rs"),
+            ("xtask/launcher/src/", "old_rust.rs shown_build.rs"),
+        ] {
+            for path in files.split(' ').map(|file| format!("{folder}{file}")) {
+                workspace.write(&path, &fs::read_to_string(course.join(&path)).expect("the course has it"));
+            }
         }
         workspace.write("Cargo.toml", MANIFEST);
         workspace.write("xtask/Cargo.toml", PACKAGE);
@@ -193,10 +195,11 @@ fn a_source_with_an_earlier_date_is_built_before_the_command_runs() {
 #[test]
 fn a_doubtful_command_is_rebuilt_once_although_it_shares_a_file_with_the_bootstrap() {
     let workspace = Workspace::new("shared file");
-    let shared = "#[path = \"../bootstrap/src/out_of_memory.rs\"] #[allow(dead_code)] mod out_of_memory;";
-    workspace.write("xtask/src/main.rs", &format!("{shared}{MAIN}"));
+    workspace.write("xtask/Cargo.toml", &format!("{PACKAGE}[dependencies]\ntoolchain.workspace = true\n"));
     assert_eq!(workspace.run(&["build", "--package", "xtask"]).status, Some(0));
-    let date = || workspace.root.join("xtask/bootstrap/src/out_of_memory.rs").metadata().unwrap().modified().unwrap();
+    let date = || {
+        workspace.root.join("xtask/libraries/toolchain/src/out_of_memory.rs").metadata().unwrap().modified().unwrap()
+    };
     let before = date();
     assert!(workspace.run(&["xtask", "0"]).stderr.contains("Compiling xtask"));
     assert_eq!(date(), before);

@@ -8,9 +8,9 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use course::lesson_plays::{self, LessonPlays};
 use serde_json::json;
-use xtask::course::lesson_plays::{self, LessonPlays};
-use xtask::system::interrupt::Guarded;
+use system::interrupt::Guarded;
 
 /// The target for the answer to a move, in milliseconds.
 const MAX_MOVE_MS: f64 = 100.0;

@@ -41,16 +41,16 @@ pub fn hand_over(root: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     }
 }
 
-/// The same with the `xtask` of another version, which is in the folder `version`.
+/// The same with the `update` of another version, which is in the folder `version`.
 pub fn hand_over_to_version(root: &Path, version: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     let mut cargo = Command::new("cargo");
-    cargo.args(["build", "--message-format=json-render-diagnostics", "--package", "xtask", "--bin", "xtask"]);
+    cargo.args(["build", "--message-format=json-render-diagnostics", "--package", "update"]);
     cargo.arg("--manifest-path").arg(version.join("Cargo.toml"));
     // The course has compiled most of its dependencies already, and will need the others.
     if env::var_os("CARGO_TARGET_DIR").is_none() {
         cargo.arg("--target-dir").arg(root.join("target"));
     }
-    build_and_become(cargo, root, &version.join("xtask"), args)
+    build_and_become(cargo, root, &version.join("xtask/tools/update"), args)
 }
 
 /// Runs the program that `cargo` builds from the folder `package`, as `cargo run` would.

@@ -1,6 +1,6 @@
 //! What a new course remembers of its version, so that `update` can tell later what the learner has changed.
 //!
-//! The format is that of `Listing` in `xtask/src/course/version.rs`. It is released, so fields are only added.
+//! The format is that of `Listing` in `xtask/libraries/course/src/version.rs`. It is released, so fields are only added.
 
 use std::fs;
 use std::path::Path;
@@ -14,7 +14,7 @@ pub const OF_A_HANDOUT: &str = "handout.json";
 /// Marks a course that gets its versions from a launcher, whatever becomes of its git history.
 pub const MARKER: &str = ".faultlines/from-launcher";
 
-/// How many digits of a commit's id name a version, as in `xtask/src/course/lineage.rs`.
+/// How many digits of a commit's id name a version, as in `xtask/libraries/course/src/lineage.rs`.
 const ID_DIGITS: usize = 12;
 
 /// Marks the course in `root` as one from a launcher.

@@ -1,7 +1,6 @@
 //! What to do if the compiler refuses the course's own code.
 //!
-//! The bootstrap and the command have this file as a module too, so all three say the same. It is here because a package
-//! of the launcher can take nothing from another folder.
+//! The crate `toolchain` has this file as a module too, so the bootstrap and the command say the same.
 
 use std::env;
 use std::ffi::OsString;

@@ -1,4 +1,4 @@
-//! A cargo that shows its progress and its errors itself. The bootstrap has this file as a module too.
+//! A cargo that shows its progress and its errors itself. The crate `toolchain` has this file as a module too.
 
 use std::env;
 use std::io::{self, IsTerminal, Read, Write};

@@ -6,12 +6,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use build::guest::WHOLE_CHAPTERS_ENV;
+use course::{Course, stub};
 use report::{ExerciseResult, Summary};
+use system::lock::Lock;
 use testkit::Ran;
-use xtask::Course;
-use xtask::build::guest::WHOLE_CHAPTERS_ENV;
-use xtask::course::stub;
-use xtask::system::lock::Lock;
 
 mod shared;
 
@@ -151,7 +150,7 @@ impl Checkout {
         // What comes from elsewhere was compiled for the original already. (A cargo before 1.91 does it once more.)
         let built = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().expect("it is in the build folder");
         command.env("CARGO_BUILD_BUILD_DIR", built);
-        xtask::build::compile::remove_package_variables(&mut command);
+        build::compile::remove_package_variables(&mut command);
         for name in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"] {
             command.env_remove(name);
         }

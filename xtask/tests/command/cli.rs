@@ -403,7 +403,7 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
     let result = checkout.grade();
     let told: Vec<_> = result.checks.iter().filter(|check| check.counterexample.is_some()).collect();
     assert!(!told.is_empty(), "{result:#?}");
-    let course = xtask::Context::load().unwrap().course;
+    let course = course::Context::load().unwrap().course;
     let (_, exercise) = course.exercise("flaky_rpc").unwrap();
     for check in &told {
         let stem = format!(".faultlines/stories/flaky_rpc/{}", check.name);

@@ -3,9 +3,9 @@
 use std::process::Command;
 
 use clap::CommandFactory;
+use system::invocation;
 use testkit::Ran;
 use xtask::cli::Cli;
-use xtask::system::invocation;
 
 /// The command, with a cargo that can't be started.
 fn without_cargo(line: &str) -> Command {

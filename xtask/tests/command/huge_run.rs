@@ -2,8 +2,8 @@
 
 use std::fs;
 
+use author::prove::specimen;
 use report::{CheckStatus, Summary};
-use xtask::author::prove::specimen;
 
 use crate::checkout::Checkout;
 

@@ -4,8 +4,8 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
+use course::progress::{Entry, Progress};
 use testkit::Ran;
-use xtask::course::progress::{Entry, Progress};
 
 use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION};
 use crate::stand_ins::{EVERY_CHECK_HOLDS, cargo_that_builds, script};

@@ -1,8 +1,8 @@
 //! Hash tables, statics, helpers and a hand-written `Hash` get the verdict that they would deserve on real machines.
 
+use course::Course;
+use course::progress::Sources;
 use report::{CheckStatus, ExerciseResult, ExerciseStatus, Summary};
-use xtask::Course;
-use xtask::course::progress::Sources;
 
 use crate::checkout::Checkout;
 

@@ -2,9 +2,9 @@
 
 use std::fs;
 
+use course::Course;
 use serde_json::Value;
 use testkit::Ran;
-use xtask::Course;
 
 use crate::checkout::{Checkout, FLAKY_RPC};
 

@@ -116,8 +116,8 @@ fn broken_in_a_play(checkout: &Checkout, token: &str) -> Vec<String> {
     Ran::of(&mut checkout.program(env!("CARGO"), &build)).exits(0);
     let program = crate::checkout::temporary("target").join("debug/test_shops-play");
     let request = report::play::Request { token: Some(token.to_owned()), moves: Vec::new(), until_ms: 0 };
-    let budget = xtask::Course::load(&checkout.root).unwrap().budget;
-    let answer = xtask::supervise::play::with(&program, "test_shops", budget, &request).unwrap();
+    let budget = course::Course::load(&checkout.root).unwrap().budget;
+    let answer = supervise::play::with(&program, "test_shops", budget, &request).unwrap();
     answer.promises.into_iter().filter_map(|promise| Some(promise.broken?.happened)).collect()
 }
 

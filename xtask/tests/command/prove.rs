@@ -82,7 +82,7 @@ fn a_leftover_stage_of_a_lesson_is_a_problem_and_is_announced_once_if_ci_asks() 
     let lesson = "lessons/src/ch01/warm_up.md";
     checkout.write(lesson, checkout.read(lesson) + "\n## Stage 9: Left over {#left_over}\n");
     let mut command = checkout.command(&["prove", "warm_up", "--seeds", "1"]);
-    let output = command.env(xtask::author::prove::announce::VARIABLE, "1").output().expect("the command is there");
+    let output = command.env(author::prove::announce::VARIABLE, "1").output().expect("the command is there");
     let said = String::from_utf8_lossy(&output.stdout);
     assert_eq!(output.status.code(), Some(1), "{said}");
     assert!(said.starts_with(&format!("{{\"problem\":\"warm_up: {lesson} has `## Stage 9: Left over")), "{said}");

@@ -7,8 +7,8 @@ use std::thread;
 
 use report::ExerciseStatus::{NotStarted, Passed};
 use report::Summary;
+use system::lock::Lock;
 use testkit::Ran;
-use xtask::system::lock::Lock;
 
 use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION, temporary};
 

@@ -4,9 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use course::version::Listing;
+use system::git::Git;
 use testkit::{Ran, Scratch};
-use xtask::course::version::Listing;
-use xtask::system::git::Git;
 
 use crate::checkout::mirror;
 
@@ -81,7 +81,7 @@ fn an_instructor_and_a_student_keep_an_own_exercise_when_the_course_adds_one_to_
 fn a_listed_course_keeps_an_own_exercise_and_no_command_writes_over_it() {
     let scratch = Scratch::new("update-listed");
     let [theirs, mine] = cloned(&scratch);
-    let files = xtask::course::version::of_folder(&mine, |_| true).unwrap();
+    let files = course::version::of_folder(&mine, |_| true).unwrap();
     Listing::of(&files).to_file().write(&mine.join(".faultlines/version.json")).unwrap();
     add_exercise(&mine, "my_sync");
     add_exercise(&theirs, "their_sync");

@@ -7,10 +7,9 @@ use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::{env, fs};
 
+use course::version::{self, File, Version};
+use system::lock::Lock;
 use testkit::Scratch;
-use xtask::course::version::{self, File, Version};
-use xtask::instructor::handout;
-use xtask::system::lock::Lock;
 
 pub const WARM_UP: &str = "exercises/ch01-what-is-a-distributed-system/src/warm_up.rs";
 

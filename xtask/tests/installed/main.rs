@@ -8,9 +8,8 @@ use std::path::Path;
 use std::process::Stdio;
 use std::{env, fs};
 
+use course::version::{File, Listing};
 use machine::{Machine, WARM_UP, course, exits};
-use xtask::course::version::{File, Listing};
-use xtask::instructor::handout;
 
 const LISTING: &str = "mine/.faultlines/version.json";
 const PACKAGE: &str = concat!("faultlines-", env!("CARGO_PKG_VERSION"));
@@ -95,7 +94,7 @@ fn init_refuses_a_place_that_is_taken_and_writes_nothing() {
     let machine = Machine::new("taken");
     let taken = ["used/.notes", "a/course.toml", "a/xtask/Cargo.toml"];
     taken.iter().for_each(|path| machine.write(path, "mine"));
-    let before = xtask::course::version::of_folder(&machine.path(""), |_| true).unwrap();
+    let before = course::version::of_folder(&machine.path(""), |_| true).unwrap();
     for (line, says) in [
         ("init used", "used is not empty"),
         ("init used/.notes", "is a file"),

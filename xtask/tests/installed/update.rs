@@ -3,7 +3,7 @@
 use std::env;
 use std::process::Command;
 
-use xtask::course::version::{File, Listing};
+use course::version::{File, Listing};
 
 use crate::LISTING;
 use crate::machine::{Machine, WARM_UP, course, exits};

@@ -4,8 +4,8 @@
 mod outside;
 mod program;
 
-use xtask::Context;
-use xtask::author::prove::specimen::{self, Kind, Specimen};
+use author::prove::specimen::{self, Kind, Specimen};
+use course::Context;
 
 use crate::program::Program;
 

@@ -3,10 +3,9 @@
 use std::fs;
 use std::process::Command;
 
+use author::prove::released;
+use course::{Context, version};
 use testkit::{Ran, Scratch, recorded};
-use xtask::Context;
-use xtask::author::prove::released;
-use xtask::course::version;
 
 const PAGE: &str = "docs/own-system.md";
 const TEMPLATE: &str = "lessons/project/src/lib.rs";

@@ -8,13 +8,12 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::{env, fs, thread};
 
+use author::prove::specimen::Specimen;
+use author::prove::together;
+use build::compile;
+use course::{Context, exercise_dir};
+use system::meter::Meter;
 use testkit::{Ran, Scratch};
-use xtask::Context;
-use xtask::author::prove::specimen::Specimen;
-use xtask::author::prove::together;
-use xtask::build::compile;
-use xtask::course::exercise_dir;
-use xtask::system::meter::Meter;
 
 /// The name of the crate, with which its tokens begin.
 const CRATE: &str = "registers";

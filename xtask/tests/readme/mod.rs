@@ -6,10 +6,10 @@
 use std::fs;
 use std::path::Path;
 
-use xtask::author::prove::specimen;
-use xtask::course::syllabus::{SHORT, Syllabus, Task};
-use xtask::course::{Chapter, Exercise, ExerciseKind, exercise_dir};
-use xtask::{Context, Course, Paint};
+use author::prove::specimen;
+use course::syllabus::{SHORT, Syllabus, Task};
+use course::{Chapter, Context, Course, Exercise, ExerciseKind, exercise_dir};
+use system::Paint;
 
 use super::root;
 

@@ -2,8 +2,8 @@
 
 use std::fs;
 
+use course::progress::Progress;
 use report::{CheckStatus, Summary};
-use xtask::course::progress::Progress;
 
 use crate::course_with_stages;
 use crate::session::Session;

@@ -14,7 +14,7 @@ use std::process::Command;
 
 use rustix::process::{Pid, Signal, getpriority_process, kill_process, test_kill_process};
 use session::{COURSE, STUB, Session, pseudo_terminal, wait_for_the_end_of};
-use xtask::system::lock::Lock;
+use system::lock::Lock;
 
 #[test]
 fn it_opens_on_the_first_exercise_and_q_leaves_the_terminal_as_it_was() {
@@ -372,7 +372,7 @@ fn a_check_without_a_verdict_is_no_failure_and_takes_no_pass_away() {
     for text in ["not judged", "your code is not the cause", "you keep the progress"] {
         session.sees(text);
     }
-    assert!(xtask::course::progress::Progress::load(&session.root).0.passed("first"));
+    assert!(course::progress::Progress::load(&session.root).0.passed("first"));
 }
 
 #[test]

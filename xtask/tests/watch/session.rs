@@ -99,7 +99,7 @@ impl Session {
         command.args(args).current_dir(&root).env("TERM", "xterm").env_remove("NO_COLOR");
         command.env("CARGO", "sh").env("PAGER", "sh pager").env("CARGO_TARGET_DIR", root.join("target"));
         // `cargo xtask test` sets it, and these tests look at what a learner's build asks for.
-        command.env_remove(xtask::build::guest::WHOLE_CHAPTERS_ENV);
+        command.env_remove(build::guest::WHOLE_CHAPTERS_ENV);
         let child = command.stdin(side()).stdout(side()).stderr(side()).spawn().expect("the binary was built");
         let (sender, chunks) = channel();
         let mut reader = screen.try_clone().expect("a file can be cloned");

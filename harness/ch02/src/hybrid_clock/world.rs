@@ -5,9 +5,10 @@ use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
 use harness::simulation::{at, n};
-use harness::{NodeId, Random, short_run};
+use harness::{NodeId, Random};
 use sim::inspect::Figure;
 use sim::{Fault, Protocol};
+use tell::short_run;
 
 use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Config, Event, MAX_CRASHES, MAX_RUN_MS, Request, Stamp};

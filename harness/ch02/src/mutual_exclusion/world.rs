@@ -13,10 +13,10 @@ use harness::processes::extremes::Allowed;
 use harness::processes::{
     self, Allow, Entry, Fact, Menu, Playground, Run, Shrinking, Step, Tally, TimedFact, Workload,
 };
-use harness::short_run::{self, Stages};
 use harness::simulation::n;
 use serde::Serialize;
 use sim::{Fault, Protocol};
+use tell::short_run::{self, Stages};
 
 use super::contract::{Answer, LATEST_MS, Request};
 

@@ -5,9 +5,9 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Broadcast, Delivered, MAX_DELAY_MS, MAX_REQUESTS, budget};
 

@@ -6,11 +6,11 @@ use std::ops::Range;
 use std::{fmt, iter};
 
 use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
-use harness::short_run::{self, Stages};
 use harness::{Either, NodeId};
 use serde::Serialize;
 use sim::picture::Part;
 use sim::{Protocol, Tone};
+use tell::short_run::{self, Stages};
 
 use super::ANSWERS_SURVIVE;
 use super::contract::{
@@ -95,7 +95,7 @@ impl Workload for Bank {
     /// Each series of huge amounts moves down to the next free power of ten, so that the digits of a balance still show
     /// how often a deposit took effect.
     fn replace_odd_values(requests: Vec<&mut Deposits>) {
-        use harness::plain_values::MIN_ODD;
+        use tell::plain_values::MIN_ODD;
         let mut series: Vec<_> = requests.into_iter().map(|Deposits(_, amounts)| amounts).collect();
         series.sort_by_key(|amounts| amounts.start);
         let mut free = 1;

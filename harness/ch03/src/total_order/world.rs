@@ -6,9 +6,9 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Delivered, LATE_MS, MAX_MESSAGES, Multicast, names};
 

@@ -50,7 +50,7 @@ harness::node_exercise! {
         Pair::First(_) => View::Service,
         // Stage 1 is only about the storage, so the client's method may still be unwritten, and panic.
         Pair::Second(Pair::First(client)) => {
-            View::Client { holds_until_ms: harness::panics::unless_todo(|| client.holds_until_ms()).flatten() }
+            View::Client { holds_until_ms: runtime::panics::unless_todo(|| client.holds_until_ms()).flatten() }
         }
         Pair::Second(Pair::Second(storage)) => View::Storage { value: storage.value() },
     },

@@ -3,13 +3,13 @@
 
 use std::fmt;
 
+use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
 use harness::simulation::n;
-use harness::{NodeId, short_run};
 use serde::Serialize;
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Answer, Config, DELAY_MS, Key, Operation, Outcome, Request, RequestId, Value};
 

@@ -2,13 +2,13 @@
 //! nodes, and its budget of messages. It also has the playground, in which a person steers a run by hand.
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
+use harness::NodeId;
 use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
-use harness::{NodeId, short_run};
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Answer, Config, Operation, Outcome, Request, RequestId};
 use super::contract::{MAX_CRASHES, MAX_PAUSE_MS, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S};
@@ -78,7 +78,7 @@ impl Workload for Registering {
     }
 
     fn replace_odd_values(requests: Vec<&mut Request>) {
-        harness::plain_values::replace(requests.into_iter().filter_map(written_value));
+        tell::plain_values::replace(requests.into_iter().filter_map(written_value));
     }
 
     fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {

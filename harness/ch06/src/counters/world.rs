@@ -8,9 +8,9 @@ use std::fmt;
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::{self, Stages};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Answer, GrowOnly, MAX_CHANGES, MAX_CRASHES, Request, UpAndDown};
 use crate::joins::{self, Abridge, Outcome};
@@ -101,7 +101,7 @@ impl Workload for Counting {
             return Step::Skip;
         }
         // The shortest runs, whose faults end by `BUSY_MS`, count 1, 2, 3, which is easier to read in a report.
-        if history.run.heal_ms <= BUSY_MS || harness::plain_values::are_wanted() {
+        if history.run.heal_ms <= BUSY_MS || tell::plain_values::are_wanted() {
             return replicas::step(request, node, history);
         }
         // Longer runs number their requests with the bits reversed. That finds nodes that expect increasing numbers,

@@ -132,7 +132,7 @@ impl Workload for Syncing {
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
     fn replace_odd_values(asks: Vec<&mut Ask>) {
-        harness::plain_values::replace(asks.into_iter().filter_map(|ask| match ask {
+        tell::plain_values::replace(asks.into_iter().filter_map(|ask| match ask {
             Ask::Backup(key, _) | Ask::Write(key, _) => Some(key),
             Ask::Read => None,
         }));

@@ -10,9 +10,9 @@ use std::sync::LazyLock;
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
+use tell::short_run::Stages;
 
 use super::contract::{Answer, MAX_CRASHES, Name, ObservedRemove, Request, listed};
 use crate::joins::{self, Abridge, Outcome};
@@ -206,7 +206,7 @@ fn scrambled(number: u32) -> u32 {
     const POSITION_OF_MAX: u32 = 121;
     const FIRST_REVERSED: u32 = 128;
     match number {
-        _ if harness::plain_values::are_wanted() => number,
+        _ if tell::plain_values::are_wanted() => number,
         0 => POSITION_OF_ZERO,
         POSITION_OF_ZERO => 0,
         u32::MAX => POSITION_OF_MAX,

@@ -8,10 +8,10 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::{self, Stages};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
+use tell::short_run::{self, Stages};
 
 use super::contract::{Done, Edit, MAX_DELAY_MS, MAX_REQUESTS, Request};
 

@@ -1,9 +1,9 @@
 //! Connects the learner's Paxos nodes to the simulator: their types, the limits of a run, and the playground.
 
+use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
-use harness::{NodeId, short_run};
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Decided, MAX_CRASHES, MAX_MESSAGES, MORE_MESSAGES_A_SECOND, Propose, Value};
 
@@ -37,7 +37,7 @@ impl Workload for Deciding {
     }
 
     fn replace_odd_values(requests: Vec<&mut Propose>) {
-        harness::plain_values::replace(requests.into_iter().map(|Propose(Value(number))| number));
+        tell::plain_values::replace(requests.into_iter().map(|Propose(Value(number))| number));
     }
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {

@@ -9,12 +9,13 @@ pub(crate) mod voters;
 use std::fmt;
 
 use explore::Violation;
+use harness::NodeId;
 use harness::processes::{Fact, History, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
-use harness::short_run::Stages;
-use harness::{NodeId, panics};
+use runtime::panics;
 use serde::{Deserialize, Serialize};
 use sim::picture::{Cell, Colour, Part};
 use sim::{Protocol, Tone};
+use tell::short_run::Stages;
 
 pub use self::invariant::Invariant;
 pub use self::log::{Log, LogSummary};
@@ -259,7 +260,7 @@ impl Workload for Consensus {
 
     fn step(_: &Next, _: NodeId, history: &History<Consensus>) -> Step<Consensus> {
         let rank = history.last_request(Self::command).map_or(0, |last| Self::rank(last) + 1);
-        Step::Ask(if harness::plain_values::are_wanted() { Command(rank) } else { command_with_rank(rank) })
+        Step::Ask(if tell::plain_values::are_wanted() { Command(rank) } else { command_with_rank(rank) })
     }
 
     fn client(_: &Command) -> Option<usize> {

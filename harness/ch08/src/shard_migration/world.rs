@@ -15,13 +15,13 @@ use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{
     Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Shrinking, Step, Who, Workload,
 };
-use harness::short_run::Stages;
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
 use store::retrying::{self, RETRY_MS, Reply, RetryingWorkload};
 use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
+use tell::short_run::Stages;
 
 use super::contract::{Answer, Input, LATE_MS, Outcome, PATIENCE_MS, ShardMigration};
 
@@ -230,7 +230,7 @@ impl Workload for Moving {
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
     fn replace_odd_values(asks: Vec<&mut Event>) {
-        harness::plain_values::count_from_one(asks.into_iter().filter_map(|ask| match ask {
+        tell::plain_values::count_from_one(asks.into_iter().filter_map(|ask| match ask {
             Event::Ask(request) | Event::Late(request) => Some(&mut request.id.number),
             _ => None,
         }));

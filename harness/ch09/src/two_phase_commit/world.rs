@@ -10,13 +10,13 @@ use std::fmt;
 use harness::processes::{
     Act, Aimed, Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload,
 };
-use harness::short_run::Stages;
 use harness::simulation::n;
 use harness::{Either, NodeId};
 use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Fault, Protocol, Tone};
+use tell::short_run::Stages;
 
 use super::contract::{Answer, Branch, LAST_HEAL_MS, MAX_CRASHES, MESSAGE_LIFE_MS, Posting, Transfer};
 

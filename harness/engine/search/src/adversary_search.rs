@@ -5,10 +5,10 @@ use std::mem::discriminant;
 
 use explore::shrink::shrink;
 use explore::{Failure, Finding, Gap, Gaps, Outcome, RunProgress, SearchEngine, SearchResult, TokenError};
-use harness::panics;
-use harness::processes::{Monitor, Nodes};
 use render::explain::thousands;
+use runtime::panics;
 use sim::Protocol;
+use worlds::processes::{Monitor, Nodes};
 
 use crate::adversary::{Adversary, Opening};
 use crate::model::TypedModel;

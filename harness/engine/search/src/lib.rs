@@ -13,7 +13,7 @@
 //!
 //! - [`SmallCluster`]: the cluster, its requests, and what may go wrong how often; [`Settings`]: ordered links.
 //! - [`Monitor`]: a promise that is checked one fact after another.
-//! - [`exhaustive`]: combines both, for [`harness::exercise::table::Check::search`].
+//! - [`exhaustive`]: combines both, for [`exercise::table::Check::search`].
 //! - [`SharedSearch`]: one search for several checks.
 //! - `exchange`: a run as a list of choices, encoded in letters for a token.
 //! - `node`: what a handler does to a node; `states`: numbers for node states; `cache`: their outcomes, so that a
@@ -65,16 +65,15 @@ mod walk;
 use std::mem;
 use std::sync::{Arc, OnceLock};
 
-use explore::shrink::shrink;
-use explore::{Failure, Finding, Gaps, Outcome, RunId, RunProgress, SearchEngine, SearchResult, TokenError};
-use harness::panics;
-use harness::processes::{Monitor, Nodes};
-use sim::Protocol;
-
 use coverage::{Coverage, Finished};
 use exchange::Exchange;
+use explore::shrink::shrink;
+use explore::{Failure, Finding, Gaps, Outcome, RunId, RunProgress, SearchEngine, SearchResult, TokenError};
 use model::TypedModel;
+use runtime::panics;
 use search::Search;
+use sim::Protocol;
+use worlds::processes::{Monitor, Nodes};
 
 pub use adversary::{AdversaryStep, Opening};
 pub use adversary_search::against_adversary;

@@ -7,11 +7,11 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 use explore::{Verdict, Violation};
-use harness::processes::{Fact, Monitor, Nodes, Seen, contradicted_event};
 use sim::codec::Codec;
 use sim::digest::{Map, digest};
 use sim::host::{Handle, Host, RawHost};
 use sim::{EventId, NodeId, Protocol, Tone};
+use worlds::processes::{Fact, Monitor, Nodes, Seen, contradicted_event};
 
 use crate::node_set::all_nodes;
 use crate::small::{At, SmallCluster};

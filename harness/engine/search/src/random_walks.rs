@@ -12,10 +12,10 @@ use explore::{
     Detail, Failure, Finding, Gap, Gaps, Outcome, RunProgress, SearchEngine, SearchResult, TokenError, Verdict,
     Violation,
 };
-use harness::panics::{self, Panic};
-use harness::processes::{Fact, Monitor, Nodes};
 use render::explain::thousands;
+use runtime::panics::{self, Panic};
 use sim::{EventId, NodeId, Protocol, Trace};
+use worlds::processes::{Fact, Monitor, Nodes};
 
 use crate::model::{ObservedFact, TypedModel};
 use crate::moves::{Act, MOVE_US, Move};

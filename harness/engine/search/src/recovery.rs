@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use explore::{Gap, Violation};
-use harness::tell::BOUNDED_WORK;
+use runtime::BOUNDED_WORK;
 use sim::choice::mix;
 use sim::trace::EventId;
 use sim::{Lane, Limits, NodeId, Trace};

@@ -9,13 +9,13 @@ mod ordered;
 use std::collections::VecDeque;
 
 use explore::Violation;
-use harness::processes::violation_of_stop;
 use report::trail::Side;
 use sim::disk::{Disk, Keep};
 use sim::host::{Effect, Handle, RawHost, TimerId};
 use sim::inspect::CrashPlace;
 use sim::trace::{EventId, Lane, Life, MessageId, Tone, Trace};
 use sim::{NodeId, Stop};
+use worlds::processes::violation_of_stop;
 
 use crate::exchange::{Cause, CrashPoint, Exchange, kept_writes};
 use crate::model::{Model, ObservedFact};

@@ -20,8 +20,7 @@ use std::collections::BTreeSet;
 use explore::{Finding, RunId, SearchEngine, Verdict, Violation};
 use sim::host::Host;
 use sim::{Local, NodeId};
-
-use harness::processes::{Fact, Monitor, Seen};
+use worlds::processes::{Fact, Monitor, Seen};
 
 use self::lock::{Bug, Locking, Message, Node};
 use crate::{About, At, Bounds, Poll, Recovery, SharedSearch, SmallCluster, exhaustive};

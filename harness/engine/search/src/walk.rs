@@ -13,10 +13,10 @@ use std::hash::Hash;
 use std::ops::Range;
 
 use explore::Violation;
-use harness::processes::Fact;
 use rand::RngExt;
 use sim::digest::{Map, digest};
 use sim::{Protocol, Random, Seed};
+use worlds::processes::Fact;
 
 use crate::cache::OutcomeCache;
 use crate::frontier::MAX_NODES;

@@ -6,11 +6,9 @@
 
 use std::cell::RefCell;
 
+use exercise::Exercise;
+use exercise::node_table::{promise, runs};
 use explore::{SearchEngine, Verdict};
-use harness::exercise::Exercise;
-use harness::exercise::node_table::{promise, runs};
-use harness::processes::{Allow, Fact, History, Monitor, Nodes, Playground, Run, Schedule, Step, Workload};
-use harness::simulation::Sim;
 use rand::RngExt;
 use report::play::{self, Act};
 use search::{About, At, Bounds, SmallCluster, exhaustive};
@@ -18,6 +16,8 @@ use sim::digest::digest;
 use sim::host::Host;
 use sim::remote::{Connection, NodeServer, Spawner};
 use sim::{Context, Local, NodeId, Process, Protocol, Remote, Seed, Setup, World};
+use steering::Sim;
+use worlds::processes::{Allow, Fact, History, Monitor, Nodes, Playground, Run, Schedule, Step, Workload};
 
 const NODES: usize = 3;
 const REQUESTS: u64 = 4;
@@ -303,7 +303,7 @@ fn nodes_see_the_same_wherever_the_same_moves_are_made() {
         let expected = seen_in(|| made = simulate(here, &moves));
         let request = play::Request { token: None, moves: made.clone(), until_ms: end_ms(&moves) };
         for (place, nodes) in [("here", here as Nodes<Probing>), ("behind the proxy", behind_the_proxy)] {
-            let play = || drop(harness::play::answer(&exercise(nodes), &request, &mut || {}).unwrap());
+            let play = || drop(exercise::play::answer(&exercise(nodes), &request, &mut || {}).unwrap());
             let runs = [
                 ("the simulator", seen_in(|| drop(simulate(nodes, &moves)))),
                 ("a test", seen_in(|| test_with_faults(nodes, &made, end_ms(&moves)))),

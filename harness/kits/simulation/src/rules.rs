@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use check::linearizability::Limits;
 use explore::{Evidence, Verdict, Violation};
-use harness::panics;
 use harness::processes::linearizable::Linearizable;
 use harness::processes::{Fact, History, Monitor, Seen, no_verdict};
 use render::explain::thousands;
+use runtime::panics;
 use sim::{Lane, NodeId};
 
 use crate::answers::FirstAnswers;

@@ -8,12 +8,12 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use explore::{Options, Token};
+use grade::in_test;
 use harness::exercise::{CheckTask, Exercise};
-use harness::grade::in_test;
 use harness::processes::evidence::{AT_THE_DEAD, CRASHED, CUT_OFF, DUPLICATED, LOST};
-use harness::stories::Stories;
 use render::explain::{list_in_words, plural};
 use report::text::fill_lines;
+use tell::stories::Stories;
 
 use crate::rules::{self, HISTORY_TOO_HARD, OUTPUT, REQUESTED};
 use crate::scenarios::small;

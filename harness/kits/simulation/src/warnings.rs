@@ -178,7 +178,7 @@ fn last_new_output_ms<X: Workload>(history: &History<X>) -> u64 {
 
 /// `None` if the user's `Debug` panics, which is not a failure of the run.
 fn text_of(node: &impl Debug) -> Option<String> {
-    harness::panics::watch(|| format!("{node:?}")).0
+    runtime::panics::watch(|| format!("{node:?}")).0
 }
 
 /// The fields in which two `Debug` texts of a node differ, in words.

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use harness::real::{Bytes, Client, RealFact, Store, TimedRealFact, Values};
+use harness::processes::real::{Bytes, Client, RealFact, Store, TimedRealFact, Values};
 use render::explain::list_in_words;
 use report::{Style, Text};
 use sim::NodeId;

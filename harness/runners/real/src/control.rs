@@ -5,8 +5,8 @@
 
 use std::path::PathBuf;
 
-use harness::panics::Panic;
-use harness::real::{Bytes, TimedRealFact};
+use harness::processes::real::{Bytes, TimedRealFact};
+use runtime::panics::Panic;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, codec};

@@ -5,7 +5,7 @@
 //! messages of a liar. A `Place` has the role and the configuration of one node.
 //!
 //! One program is started once as the cluster, which starts it again for each incarnation of each node. It knows an
-//! exercise only by its [`RealRunSpec`](harness::real::RealRunSpec).
+//! exercise only by its [`RealRunSpec`](harness::processes::real::RealRunSpec).
 //!
 //! In a node:
 //!
@@ -56,7 +56,7 @@ use std::process::ExitCode;
 
 use harness::exercise::Exercise;
 use harness::processes::Allow;
-use harness::real::{Place, RealRunSpec};
+use harness::processes::real::{Place, RealRunSpec};
 use render::explain::alternatives_in_words;
 use report::run::Options;
 use sim::NodeId;

@@ -1,7 +1,7 @@
 //! The client of a real cluster, for all exercises that are not key-value stores. It sends the requests that a person
 //! or a load test has chosen, and observes the nodes' outputs.
 
-use harness::real::{Client, Due, RealFact, TimedRealFact};
+use harness::processes::real::{Client, Due, RealFact, TimedRealFact};
 use report::Style;
 use sim::NodeId;
 

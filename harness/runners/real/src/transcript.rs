@@ -12,8 +12,8 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
-use harness::panics;
-use harness::real::{Client, TimedRealFact};
+use harness::processes::real::{Client, TimedRealFact};
+use runtime::panics;
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 

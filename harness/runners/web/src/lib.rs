@@ -16,8 +16,8 @@
 use std::cell::RefCell;
 
 use harness::exercise::Exercise;
-use harness::panics::{self, Panic};
 use report::play::{Answer, Request};
+use runtime::panics::{self, Panic};
 
 /// Code that a module can play: the name of a mutant, or `None` for the solution; and the exercise with that code.
 pub type Code = (Option<&'static str>, fn() -> Exercise);

@@ -20,7 +20,7 @@ mod workers;
 
 use std::process::ExitCode;
 
-use harness::grade::{self, Named};
+use harness::exercise::Named;
 
 /// The exercises of the chapters that it was built with, each with the learner's code in a worker.
 fn exercises() -> Vec<Named> {
@@ -58,7 +58,7 @@ fn main() -> ExitCode {
         return ExitCode::FAILURE;
     };
     let (workers, args) = workers::Workers::from_args(std::env::args().skip(1));
-    harness::remote::set_worker_pool(Box::new(workers));
+    runtime::remote::set_worker_pool(Box::new(workers));
     grade::with_frames(exercises(), nonce, args.into_iter())
 }
 

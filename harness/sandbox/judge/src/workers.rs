@@ -14,9 +14,9 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
-use harness::panics::WorkerGone;
-use harness::remote::{Line, MAX_PRINTED_BYTES, WorkerPool, explain_exit};
 use jail::{Cell, Conduct, Jailer, Limits, Run};
+use runtime::panics::WorkerGone;
+use runtime::remote::{Line, MAX_PRINTED_BYTES, WorkerPool, explain_exit};
 use rustix::process::{Pid, Signal, kill_process};
 use worker::{Order, Pipes, Status};
 

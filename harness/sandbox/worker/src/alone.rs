@@ -9,8 +9,8 @@ use std::process::ExitCode;
 
 use fork::Fork;
 use harness::exercise::Exercise;
-use harness::memory::STACK_BYTES;
 use report::play::Request;
+use runtime::memory::STACK_BYTES;
 use rustix::process::Pid;
 
 use crate::forks::{JAILED, is_given, prepare, reap};
@@ -44,7 +44,7 @@ fn in_a_fork(exercise: fn() -> Exercise, request: &Request) -> io::Result<Status
     if prepare(Some(nowhere), jailed).is_err() {
         std::process::exit(jail::NOT_STARTED);
     }
-    harness::panics::watch_all_threads();
+    runtime::panics::watch_all_threads();
     let answer = harness::play::answer(&exercise(), request, &mut || {});
     let is_written = answer.is_ok_and(|answer| out.write_all(answer.run.as_bytes()).is_ok());
     std::process::exit(i32::from(!is_written))

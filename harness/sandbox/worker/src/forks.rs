@@ -5,8 +5,8 @@ use std::os::fd::OwnedFd;
 use std::process::ExitCode;
 
 use fork::Fork;
-use harness::memory::STACK_BYTES;
 use harness::serve::{self, Service};
+use runtime::memory::STACK_BYTES;
 use rustix::io::retry_on_intr;
 use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_current_process_group, waitpid};
 
@@ -24,7 +24,7 @@ pub const NO_THREADS: &str = "--no-threads";
 pub fn main(service: fn() -> Box<dyn Service>) -> ExitCode {
     let mut args = std::env::args().skip_while(|arg| arg != "--memory-mib").skip(1);
     if let Some(mib) = args.next() {
-        harness::memory::limit_mib(mib.parse().expect("--memory-mib is a number"));
+        runtime::memory::limit_mib(mib.parse().expect("--memory-mib is a number"));
     }
     if is_given(JAILED) {
         jail::prepare();

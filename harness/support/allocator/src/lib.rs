@@ -1,4 +1,4 @@
-//! The allocator of the grading programs and of the code that they grade. `harness::memory` reads its counters, and
+//! The allocator of the grading programs and of the code that they grade. `runtime::memory` reads its counters, and
 //! tests it.
 //!
 //! It is a separate crate so that it is always optimised. Otherwise counting takes a tenth of the time of a check.

@@ -4,6 +4,7 @@
 //! - [`Ran`]: what a command has printed, and how it has ended.
 //! - [`skip`]: ends a test that can't run on this machine, so that it does not count as passed.
 //! - [`browser`]: Chromium, driven by WebDriver.
+//! - [`git`]: repositories.
 //! - [`help`]: the pages of help that `cargo xtask` has stored.
 //! - [`recorded`]: the files that releases have written.
 //!
@@ -19,6 +20,7 @@
 //! - A test that changes the harness takes `Checkout::apart()`, which compiles the engine too.
 
 pub mod browser;
+pub mod git;
 pub mod help;
 pub mod js_tools;
 mod ran;

@@ -9,8 +9,8 @@ use ch01::flaky_rpc::{Attempt, CallError, Charge, IdempotencyKey, Policy, Receip
 use ch01_solutions as solutions;
 use harness::Random;
 use harness::exercise::{CheckTask, Exercise};
-use harness::panics::WorkerGone;
 use harness::serve::{Service, answer};
+use runtime::panics::WorkerGone;
 
 /// Code to be judged, in both forms.
 pub struct Specimen {

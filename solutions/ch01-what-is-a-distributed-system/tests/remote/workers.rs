@@ -6,10 +6,10 @@ use std::os::unix::net::UnixStream;
 use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
 
-use harness::panics::WorkerGone;
-use harness::remote::{self, Line, WorkerPool};
 use harness::serve;
 use report::CheckStatus;
+use runtime::panics::WorkerGone;
+use runtime::remote::{self, Line, WorkerPool};
 
 use crate::specimens::{ABROAD, BOTH};
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use course::Course;
 use serde::Deserialize;
 use testkit::{Ran, recorded};
-use xtask::Course;
 
 use crate::checkout::Checkout;
 

@@ -1,11 +1,10 @@
 //! The entries of exercises and the examples that an instructor has written.
 
+use author::prove::released;
+use course::lesson_plays::LessonPlays;
+use course::timeline::Timeline;
+use course::{Course, version};
 use testkit::Scratch;
-use xtask::Course;
-use xtask::author::prove::released;
-use xtask::course::lesson_plays::LessonPlays;
-use xtask::course::timeline::Timeline;
-use xtask::course::version;
 
 use super::handouts::commits;
 

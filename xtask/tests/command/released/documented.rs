@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use author::prove::released;
+use course::version::{self, File, Version};
 use testkit::{Ran, recorded};
-use xtask::author::prove::released;
-use xtask::course::version::{self, File, Version};
 
 use crate::checkout::Checkout;
 use crate::template::{follow_tutorial, hunks};

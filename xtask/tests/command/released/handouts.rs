@@ -4,13 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use author::prove::released;
+use course::lineage::{Lineage, VersionId};
+use course::version::{self, Listing, Version};
 use report::Summary;
+use system::git::Git;
 use testkit::{Ran, recorded};
-use xtask::author::prove::released;
-use xtask::course::lineage::{Lineage, VersionId};
-use xtask::course::version::{self, Listing, Version};
-use xtask::instructor::handout;
-use xtask::system::git::Git;
 
 use crate::checkout::{Checkout, FLAKY_RPC, mirror, temporary};
 
@@ -121,7 +120,7 @@ pub(super) fn assert_lineage_goes_on(listing: &Path, update: impl FnOnce()) {
 pub(super) fn next_version() -> Checkout {
     let checkout = Checkout::apart();
     fs::remove_file(checkout.root.join("CONTRIBUTING.md")).expect("the copy is ours");
-    let choice = checkout.root.join(xtask::course::required::FILE);
+    let choice = checkout.root.join(course::required::FILE);
     fs::write(choice, "required = [\"thin_pipe\"]\n").expect("the copy is ours");
     for id in ["lamport_clock", "vector_clock"] {
         checkout.comment(&format!("harness/ch02/src/{id}/stub.rs"));

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use std::process::{self, Command, Stdio};
 use std::{env, fs};
 
+use course::version::File;
 use report::Summary;
+use system::git::Git;
 use testkit::Ran;
-use xtask::course::version::File;
-use xtask::system::git::Git;
 
 use super::handouts::{Release, assert_lineage_goes_on, next_version, read, releases};
 use crate::checkout::{Checkout, mirror, temporary};

@@ -19,8 +19,8 @@ mod tokens;
 
 use std::path::Path;
 
+use course::Course;
 use testkit::recorded;
-use xtask::Course;
 
 use crate::checkout::Checkout;
 

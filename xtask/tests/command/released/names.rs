@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use course::Course;
 use testkit::recorded;
-use xtask::Course;
 
 use crate::checkout::Checkout;
 

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use course::Course;
 use serde::Deserialize;
 use testkit::{Ran, recorded};
-use xtask::Course;
 
 use super::corrections::corrected_text;
 use crate::checkout::Checkout;

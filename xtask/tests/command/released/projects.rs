@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
+use course::Course;
 use serde::Deserialize;
 use testkit::{Ran, recorded};
-use xtask::Course;
 
 use super::corrections::corrected_text;
 use super::tokens::events;
@@ -121,7 +121,7 @@ fn assert_play_stays(checkout: &Checkout, project: &Project) {
     let program = messages.find_map(|it| it["executable"].as_str().map(PathBuf::from)).expect("it has a program");
     let request = report::play::Request { token: Some(token.clone()), moves: Vec::new(), until_ms: 0 };
     let budget = Course::load(&checkout.root).expect("our own course is well-formed").budget;
-    let answer = xtask::supervise::play::with(&program, name, budget, &request).expect("the token can be played");
+    let answer = supervise::play::with(&program, name, budget, &request).expect("the token can be played");
     let today = Vec::from_iter(answer.promises.into_iter().filter_map(|promise| Some(promise.broken?.happened)));
     assert!(today.iter().any(|happened| happened.contains(broken)), "{token} broke `{broken}`, and breaks {today:?}");
 }

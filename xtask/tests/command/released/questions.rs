@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use author::prove::released;
+use course::lesson_plays::LessonPlays;
+use course::version;
 use serde::Deserialize;
 use testkit::recorded;
-use xtask::author::prove::released;
-use xtask::course::lesson_plays::LessonPlays;
-use xtask::course::version;
 
 use crate::checkout::Checkout;
 

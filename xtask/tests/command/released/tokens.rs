@@ -2,9 +2,9 @@
 
 use std::fs;
 
+use course::version::File;
 use serde::Deserialize;
 use testkit::recorded;
-use xtask::course::version::File;
 
 use super::corrections::corrected_text;
 use crate::checkout::Checkout;

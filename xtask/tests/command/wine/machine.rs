@@ -41,8 +41,7 @@ impl Machine {
             fs::create_dir_all(folder).expect("the folders for tests are writable");
         }
         let settings: String = UNOPTIMISED.map(|name| format!("profile.dev.package.{name}.opt-level = 0\n")).concat();
-        xtask::system::files::write_text(&machine.home.join(".cargo/config.toml"), &settings)
-            .expect("the home is ours");
+        system::files::write_text(&machine.home.join(".cargo/config.toml"), &settings).expect("the home is ours");
         // Otherwise the server and Wine's services start again for every command, and hold its pipes.
         let server = machine.command("wineserver");
         for (mut command, args) in [(server, &["--persistent=600"][..]), (machine.wine(), &["cmd", "/c", "exit"])] {

@@ -6,8 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use report::{CheckResult, CheckStatus, Summary};
+use system::git::Git;
 use testkit::Ran;
-use xtask::system::git::Git;
 
 use crate::checkout::Checkout;
 

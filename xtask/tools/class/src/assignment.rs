@@ -7,13 +7,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use course::{Check, Course, Exercise, Staged, lookup};
 use intake::{Limit, excerpt, plain_spaces};
 use report::DEFAULT_SEED;
 use serde::{Deserialize, Serialize};
+use system::Failure;
+use system::settings::{self, Settings, Unusable};
 use toml::{Spanned, Value};
-use xtask::Failure;
-use xtask::course::{Check, Course, Exercise, Staged, lookup};
-use xtask::system::settings::{self, Settings, Unusable};
 
 use self::file::TomlFile;
 use self::late::{LateRule, WrittenLate};

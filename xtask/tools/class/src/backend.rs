@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use xtask::Failure;
+use system::Failure;
 
 use crate::assignment::Plan;
 use crate::cli::{AutograderArgs, GradeArgs, Outputs, PrepareArgs};

@@ -10,11 +10,10 @@ use std::process::ExitCode;
 use std::thread;
 
 use clap::Parser;
+use course::checkout;
 use spreadsheet::text::CodePage;
-use xtask::Failure;
-use xtask::course::checkout;
-use xtask::supervise::grade;
-use xtask::system::{interrupt, shell};
+use supervise::grade;
+use system::{Failure, interrupt, shell};
 
 use crate::backend::{Backend, Class, PreparedGrader, ReportData};
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};

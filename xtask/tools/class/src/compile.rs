@@ -11,9 +11,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 
+use course::submission::{self, ROOT, refusal};
 use jail::{Cell, Conduct, Ended, Jailer, Limits, Run};
-use xtask::course::submission::{self, ROOT, refusal};
-use xtask::supervise::own_time::OwnTime;
+use supervise::own_time::OwnTime;
 
 use crate::toolchain::{Extern, Toolchain};
 use crate::work::Code;
@@ -276,7 +276,7 @@ fn is_machine_error(line: &str) -> bool {
 }
 
 fn compiler_messages(ended: &Ended) -> String {
-    let mut messages = xtask::system::printed::sanitize(String::from_utf8_lossy(&ended.stderr).trim_end());
+    let mut messages = system::printed::sanitize(String::from_utf8_lossy(&ended.stderr).trim_end());
     let mut add = |sentence: &str| {
         if !messages.is_empty() {
             messages.push_str("\n\n");

@@ -6,9 +6,9 @@ use std::collections::HashMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use xtask::Failure;
-use xtask::course::checkout;
-use xtask::system::files::{ResolvedPath, is_standard_output};
+use course::checkout;
+use system::Failure;
+use system::files::{ResolvedPath, is_standard_output};
 
 use crate::cli::{AutograderArgs, GradeArgs, MergeArgs, Outputs};
 use crate::formats::feedback;

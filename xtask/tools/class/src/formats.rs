@@ -51,7 +51,7 @@ mod tests {
         let not_graded = vec![NotGraded { name: "ada".to_owned(), reasons }];
         for class in [fixture::class(), ClassReport::new(None, Vec::new())] {
             let report = ClassReport { not_graded: not_graded.clone(), ..class };
-            let table = table::write(&report, xtask::Paint::plain(), 100);
+            let table = table::write(&report, system::Paint::plain(), 100);
             assert!(table.lines().any(|line| line.starts_with("ada ") && line.ends_with(" not graded")), "{table}");
             assert!(table.ends_with("\nada is not graded: raft: no process could be started\n"), "{table}");
             let csv = csv::write(&report);

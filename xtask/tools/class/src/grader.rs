@@ -3,7 +3,7 @@
 //! A submission's score depends only on its source, the course and the seeds. Every job has a temporary folder of its
 //! own that nobody else sees.
 //!
-//! Its cost is bounded too. An exercise of a submission has one budget of [own time](xtask::supervise::own_time), for judge and
+//! Its cost is bounded too. An exercise of a submission has one budget of [own time](supervise::own_time), for judge and
 //! workers, all seeds and all attempts together. It has a few processes, and none is left afterwards. It may start
 //! threads only while it is graded alone.
 
@@ -13,14 +13,13 @@ use std::sync::Mutex;
 use std::time::Duration;
 use std::{fs, io};
 
+use course::target::Wanted;
+use course::{Chapter, Context, Exercise, scan, stub};
 use jail::{Jailer, Reaper};
 use report::coverage::HAND_WRITTEN_HASH;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
-use xtask::course::target::Wanted;
-use xtask::course::{Chapter, Exercise, scan, stub};
-use xtask::supervise::{self, Job, Outcome, grade};
-use xtask::system::processor;
-use xtask::{Context, Failure};
+use supervise::{Job, Outcome, grade};
+use system::{Failure, processor};
 
 use crate::assignment::AssignedExercise;
 use crate::compile::{self, Compiled};
@@ -52,7 +51,7 @@ pub struct Judges {
 }
 
 /// What one attempt at grading an exercise of a submission may use.
-pub(crate) struct Allowance {
+pub struct Allowance {
     /// Own time, for all seeds. It shrinks as it is used.
     pub time: Duration,
     /// Whether the code may start threads.
@@ -113,7 +112,7 @@ impl Judges {
     }
 
     /// The time that a submission has for an exercise.
-    pub(crate) fn budget(&self, exercise: &Exercise) -> Duration {
+    pub fn budget(&self, exercise: &Exercise) -> Duration {
         let seconds = exercise.grade_s.unwrap_or(self.context.course.budget.grade_s);
         Duration::from_secs(seconds * self.seeds.len() as u64).mul_f64(self.time_factor)
     }
@@ -124,7 +123,7 @@ impl Judges {
     }
 
     /// Runs these checks on a source, with each seed.
-    pub(crate) fn run(
+    pub fn run(
         &self,
         wanted: &Wanted<'_>,
         chapter: &Chapter,
@@ -334,7 +333,7 @@ impl Drop for Core<'_> {
 
 #[cfg(test)]
 mod tests {
-    use xtask::course::Budget;
+    use course::Budget;
 
     use super::*;
 
@@ -342,7 +341,7 @@ mod tests {
     fn the_guide_names_the_limits_that_there_are() {
         let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
         let guide = fs::read_to_string(root.join("docs/grading/trust.md")).expect("the guide is there");
-        let course = xtask::Course::load(root).expect("the course can be read");
+        let course = course::Course::load(root).expect("the course can be read");
         let Budget { schedule_ms, memory_mib, grade_s, .. } = course.budget;
         let exercises = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
         let max_s = exercises.filter_map(|exercise| exercise.grade_s).max().expect("some exercises are large");

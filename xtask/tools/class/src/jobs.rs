@@ -32,7 +32,7 @@ impl Jobs {
     /// When a folder can't be written.
     pub fn open(all: &Path) -> io::Result<Jobs> {
         // The jobs hold students' code.
-        xtask::system::files::create_private_folder(all)?;
+        system::files::create_private_folder(all)?;
         let gate = File::create(all.join(GATE))?;
         if fsync::lock(&gate, Access::Exclusive, IfBusy::Wait) == Locking::Held {
             remove_dead(all)?;

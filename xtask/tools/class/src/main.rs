@@ -1,14 +1,14 @@
 //! `cargo xtask grade`: see [`class::command`].
 
 fn main() -> std::process::ExitCode {
-    match xtask::Context::load() {
+    match course::Context::load() {
         Ok(context) => {
-            let context = xtask::Context { course: context.course.for_a_class(), ..context };
-            class::command::main(&class::course::ThisCourse(context))
+            let context = course::Context { course: context.course.for_a_class(), ..context };
+            class::command::main(&class::course_backend::ThisCourse(context))
         }
         Err(failure) => {
             eprintln!("{failure}");
-            xtask::Exit::BadQuestion.into()
+            system::Exit::BadQuestion.into()
         }
     }
 }

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use xtask::Failure;
+use system::Failure;
 
 use crate::assignment::Plan;
 use crate::model::NotGraded;

@@ -4,13 +4,12 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{fs, io, thread};
 
-use xtask::course::{playable, target};
-use xtask::supervise::grade;
-use xtask::system::files::{cannot_write, create_private_folder, write_privately};
-use xtask::system::interrupt;
-use xtask::system::meter::Meter;
-use xtask::system::printed::sanitize;
-use xtask::{Context, Failure};
+use course::{Context, playable, target};
+use supervise::grade;
+use system::files::{cannot_write, create_private_folder, write_privately};
+use system::meter::Meter;
+use system::printed::sanitize;
+use system::{Failure, interrupt};
 
 use crate::assignment::{AssignedExercise, Assignment};
 use crate::cli::GradeArgs;

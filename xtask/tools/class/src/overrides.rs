@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use intake::Limit;
+use system::Failure;
+use system::settings::{Settings, Unusable};
 use toml::Spanned;
-use xtask::Failure;
-use xtask::system::settings::{Settings, Unusable};
 
 use self::written::{Reader, Written, WrittenDecision};
 use crate::assignment::Plan;
@@ -115,7 +115,7 @@ impl Overrides {
     #[cfg(test)]
     pub(crate) fn read(&mut self, file: TomlFile<'_>, class: &[String], plan: &Plan) -> Result<(), Failure> {
         let Settings { value, text } =
-            xtask::system::settings::of_text(file.text).map_err(|error| unusable(file.name, &error))?;
+            system::settings::of_text(file.text).map_err(|error| unusable(file.name, &error))?;
         self.add(&value, TomlFile { text: &text, ..file }, &Roster::of_names(class), plan)
     }
 

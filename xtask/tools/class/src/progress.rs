@@ -9,7 +9,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
-use xtask::system::interrupt;
+use system::interrupt;
 
 use crate::run::{ProgressObserver, Unit};
 

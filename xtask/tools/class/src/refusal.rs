@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use system::printed;
 use unicode_normalization::UnicodeNormalization;
-use xtask::system::printed;
 
 /// Why something is not graded, in words for the student: what is wrong, and what to do.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use xtask::Failure;
+use system::Failure;
 
 use crate::backend::Backend;
 use crate::merge::{Merged, merge};

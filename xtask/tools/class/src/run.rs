@@ -23,7 +23,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use report::ExerciseStatus;
-use xtask::system::interrupt;
+use system::interrupt;
 
 use crate::work::{Answer, Grader, GradingError, Source, Submission, Ungraded, Verdict, VerdictRecord};
 

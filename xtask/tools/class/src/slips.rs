@@ -144,7 +144,7 @@ mod tests {
         let mut graded = fixture::submission(fixture::UNLUCKY);
         (0..3).for_each(|nth| panic(&mut graded.chapters, nth, "no entry", (42, 7)));
         let mut report = ClassReport::new(None, vec![graded]);
-        let text = |report: &ClassReport| table::write(report, xtask::Paint::plain(), usize::MAX);
+        let text = |report: &ClassReport| table::write(report, system::Paint::plain(), usize::MAX);
         assert!(text(&report).contains("\n@SUM(1+1), flaky_rpc: One panic, in line 42 "), "{}", text(&report));
         report.submissions[0].marks[0].overridden = Some(Override { points: 9.0, reason: "Small.".to_owned() });
         assert!(!text(&report).contains("One panic"), "{}", text(&report));

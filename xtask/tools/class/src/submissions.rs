@@ -11,17 +11,16 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use xtask::Failure;
-use xtask::course::Course;
-use xtask::course::submission::MaxSize;
+use course::Course;
+use course::submission::MaxSize;
+use system::Failure;
+use walk::Location;
+use wanted::Wanted;
 
 use crate::assignment::Assignment;
 use crate::doubt::Doubt;
 use crate::model::Origin;
 use crate::work::Code;
-
-use walk::Location;
-use wanted::Wanted;
 
 mod archive;
 mod attach;

@@ -1,7 +1,7 @@
 //! What the tests of this crate share.
 
+use course::Course;
 use testkit::Scratch;
-use xtask::course::Course;
 
 use crate::assignment::Assignment;
 

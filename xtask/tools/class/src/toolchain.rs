@@ -11,12 +11,13 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
+use build::compile::{self, Artifact};
+use build::programs::BuildLock;
+use course::{Context, Course};
 use fsync::{Access, IfBusy, Locking};
 use serde::Deserialize;
-use xtask::build::compile::{self, Artifact};
-use xtask::build::programs::BuildLock;
-use xtask::system::meter::Meter;
-use xtask::{Context, Course, Failure};
+use system::Failure;
+use system::meter::Meter;
 
 use crate::digest::Digest;
 

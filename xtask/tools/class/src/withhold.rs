@@ -4,7 +4,7 @@
 //! score if they differ. A withheld submission is *not graded* in every report, until the instructor [decides](remedy).
 
 use gradebook::HandGrade;
-use xtask::Failure;
+use system::Failure;
 
 use crate::adjust::adjust;
 use crate::adjust::lateness::{Days, Unclear};

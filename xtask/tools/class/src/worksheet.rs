@@ -5,7 +5,7 @@
 //! `mod/assign/gradingtable.php`.
 
 use gradebook::{Participant, Worksheet};
-use xtask::Failure;
+use system::Failure;
 
 use self::status::Status;
 use self::timing::Reader;

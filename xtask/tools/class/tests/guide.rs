@@ -58,7 +58,7 @@ fn the_example_of_a_score_is_what_the_code_computes() {
 
 #[test]
 fn every_page_that_says_what_a_default_grade_leaves_out_names_all_of_it() {
-    let course = xtask::Course::load(&root()).expect("the course can be read");
+    let course = course::Course::load(&root()).expect("the course can be read");
     let default = Assignment::whole_course(&course);
     let ids = || course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|exercise| &exercise.id);
     let left_out: Vec<&String> = ids().filter(|id| default.set(id).is_none()).collect();

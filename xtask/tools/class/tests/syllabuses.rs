@@ -11,10 +11,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use class::assignment::Assignment;
 use class::model::{ClassReport, Trust};
+use course::checkout::relative;
+use course::{Course, SYLLABUSES, exercise_dir, required};
 use libtest_mimic::{Arguments, Trial};
-use xtask::Course;
-use xtask::course::checkout::relative;
-use xtask::course::{SYLLABUSES, exercise_dir, required};
 
 const RELEASED: &str = include_str!("../../../tests/released/names/6fc8994c/exercises.txt");
 

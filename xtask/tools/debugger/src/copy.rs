@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use xtask::Failure;
-use xtask::course::checkout;
-use xtask::system::files::{cannot_write, write_if_changed};
+use course::checkout;
+use system::Failure;
+use system::files::{cannot_write, write_if_changed};
 
 use crate::probes::{Map, Probe, ProbeKind};
 

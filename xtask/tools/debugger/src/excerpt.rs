@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use report::terminal::sanitize;
-use xtask::Paint;
+use system::Paint;
 
 use crate::copy::ProbedCopy;
 use crate::listing::{Excerpt, Lister, Listing, Row};

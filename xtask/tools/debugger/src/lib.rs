@@ -15,18 +15,16 @@
 use std::fs;
 use std::path::PathBuf;
 
-use xtask::build::sandbox;
-use xtask::course::source::Source;
-use xtask::course::{checkout, stories};
-use xtask::system::files::cannot_write;
-use xtask::system::lock::Lock;
-use xtask::system::meter::Meter;
-use xtask::system::stdout;
-use xtask::{Context, Failure};
-
+use build::sandbox;
 use copy::ProbedCopy;
+use course::source::Source;
+use course::{Context, checkout, stories};
 use replay::Replayer;
 use subject::{Code, Subject};
+use system::files::cannot_write;
+use system::lock::Lock;
+use system::meter::Meter;
+use system::{Failure, stdout};
 
 pub use subject::run_as_wrapper_of_rustc;
 
@@ -60,7 +58,7 @@ pub struct Args {
     root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    permission: xtask::cli::Permission,
+    permission: build::sandbox::Permission,
     /// Print the path of the page without opening a browser
     #[arg(long)]
     no_open: bool,

@@ -4,11 +4,11 @@ use std::process::ExitCode;
 
 fn main() -> ExitCode {
     let status = debugger::run_as_wrapper_of_rustc().unwrap_or_else(|| {
-        xtask::system::interrupt::install();
-        debugger::run(&xtask::system::invocation::parse()).map(|()| ExitCode::SUCCESS)
+        system::interrupt::install();
+        debugger::run(&system::invocation::parse()).map(|()| ExitCode::SUCCESS)
     });
     status.unwrap_or_else(|failure| {
         eprintln!("{failure}");
-        xtask::Exit::BadQuestion.into()
+        system::Exit::BadQuestion.into()
     })
 }

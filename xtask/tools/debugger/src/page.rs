@@ -5,8 +5,8 @@ use std::fs;
 
 use report::trail::CODE_SLOT;
 use serde::Serialize;
-use xtask::Failure;
-use xtask::system::files::{cannot_write, write_if_changed};
+use system::Failure;
+use system::files::{cannot_write, write_if_changed};
 
 use crate::copy::ProbedCopy;
 use crate::listing::{Lister, Listing};

@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 use std::{fs, thread};
 
+use build::programs::Programs;
+use course::Context;
 use report::Reason;
 use report::trail::{self, Recording};
 use report::{CheckResult, CheckStatus};
-use xtask::build::programs::Programs;
-use xtask::supervise::{self, Job, Outcome};
-use xtask::system::meter::Meter;
-use xtask::{Context, Failure};
+use supervise::{Job, Outcome};
+use system::Failure;
+use system::meter::Meter;
 
 use crate::copy::{Level, ProbedCopy};
 use crate::probes::Map;

@@ -6,20 +6,20 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
+use build::compile::{self, BuildResult};
+use build::programs::{BuildLock, Programs};
+use build::{fresh, handover};
+use course::progress::Progress;
+use course::project::Project;
+use course::route::Route;
+use course::source::{Source, Unit};
+use course::syllabus::Followed;
+use course::target::{self, Wanted};
+use course::{Context, paths, scan, stories, submission};
 use report::CheckResult;
-use xtask::build::compile::{self, BuildResult};
-use xtask::build::programs::{BuildLock, Programs};
-use xtask::build::{fresh, handover};
-use xtask::course::progress::Progress;
-use xtask::course::project::Project;
-use xtask::course::route::Route;
-use xtask::course::source::{Source, Unit};
-use xtask::course::syllabus::Followed;
-use xtask::course::target::{self, Wanted};
-use xtask::course::{paths, scan, stories, submission};
-use xtask::supervise::grade::{self, Request};
-use xtask::system::meter::Meter;
-use xtask::{Context, Failure, show};
+use supervise::grade::{self, Request};
+use system::Failure;
+use system::meter::Meter;
 
 use crate::copy::ProbedCopy;
 

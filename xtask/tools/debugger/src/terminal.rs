@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use course::Context;
 use report::terminal::sanitize;
 use report::trail::Recording;
-use xtask::learner::watch::screen::Size;
-use xtask::learner::watch::{steps, terminal};
-use xtask::show::steps::{Debugged, Stepper, code_columns};
-use xtask::system::stdout;
-use xtask::{Context, Failure, Paint};
+use show::screen::Size;
+use show::steps::{Debugged, Stepper, code_columns};
+use show::{steps_screen, terminal};
+use system::{Failure, Paint, stdout};
 
 use crate::copy::ProbedCopy;
 use crate::excerpt;
@@ -28,7 +28,7 @@ pub fn open_page_or_steps(
     probed: &Probed,
     original: &Replayed,
 ) -> Result<(), Failure> {
-    if steps::has_a_browser() && open::that_detached(&original.page).is_ok() {
+    if steps_screen::has_a_browser() && open::that_detached(&original.page).is_ok() {
         return Ok(());
     }
     if !terminal::is_there() {
@@ -38,7 +38,7 @@ pub fn open_page_or_steps(
     let paint = context.paint.within(code_columns(Size::of_the_terminal().columns));
     let mut stepper = Stepper::new(Recording::default());
     stepper.add_code(Ok(with_code(paint, copy, probed, &original.recording)));
-    steps::browse(context.paint, id, stepper)
+    steps_screen::browse(context.paint, id, stepper)
 }
 
 fn with_code(paint: Paint, copy: &ProbedCopy, probed: &Probed, plain: &Recording) -> Debugged {

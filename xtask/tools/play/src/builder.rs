@@ -4,17 +4,17 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::{process, thread};
 
+use course::lesson_picture::Picture;
+use course::playable::PlayTarget;
+use course::project::Project;
+use course::saves::{POLL_MS, Saves};
+use course::source::Source;
+use course::{Context, checkout, kept_plays};
 use report::play::{Answer, Request};
 use serde::Serialize;
-use xtask::course::lesson_picture::Picture;
-use xtask::course::playable::PlayTarget;
-use xtask::course::project::Project;
-use xtask::course::source::Source;
-use xtask::course::{checkout, kept_plays};
-use xtask::learner::watch::saves::{POLL_MS, Saves};
-use xtask::supervise::play::Program;
-use xtask::system::meter::Meter;
-use xtask::{Context, Failure};
+use supervise::play::Program;
+use system::Failure;
+use system::meter::Meter;
 
 /// One save is often several changes of the file. It is over when there was no change for this long.
 const DEBOUNCE: Duration = Duration::from_millis(80);

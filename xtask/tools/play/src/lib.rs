@@ -1,6 +1,6 @@
 //! `cargo xtask play`: a learner's nodes in a browser, steered by hand.
 //!
-//! The page has the moves, and the server has the program. For each move the page sends all moves, [`xtask::supervise::play`] plays the whole run
+//! The page has the moves, and the server has the program. For each move the page sends all moves, [`supervise::play`] plays the whole run
 //! again, and the page goes back and forth in what comes back.
 //!
 //! - `builder`: compiles the exercise, and again on every save.
@@ -12,15 +12,13 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use xtask::build::sandbox;
-use xtask::course::lesson_plays::LessonPlays;
-use xtask::course::project::Project;
-use xtask::course::source::Source;
-use xtask::course::specimen;
-use xtask::system::files;
-use xtask::{Context, Failure};
-
+use build::sandbox;
 use builder::Builder;
+use course::lesson_plays::LessonPlays;
+use course::project::Project;
+use course::source::Source;
+use course::{Context, specimen};
+use system::{Failure, files};
 
 mod builder;
 pub mod page;
@@ -41,7 +39,7 @@ pub struct Args {
     root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    permission: xtask::cli::Permission,
+    permission: build::sandbox::Permission,
     /// Play with the reference solution plus one planted bug (the lesson's puzzle gives its name)
     #[arg(long, value_name = "NAME", conflicts_with_all = ["root", "solutions"])]
     mutant: Option<String>,
@@ -59,7 +57,7 @@ pub struct Args {
 pub fn run(args: &Args) -> Result<(), Failure> {
     // rustc's messages go to a page, where the colours of a terminal mean nothing.
     let context = Context::load()?.plain();
-    let asked = xtask::course::playable::parse_target(&context, &args.target)?;
+    let asked = course::playable::parse_target(&context, &args.target)?;
     if let Some(project) = Project::find(&context, &asked.exercise) {
         project.refuse_options(&[
             ("--solutions", args.solutions),

@@ -3,12 +3,12 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    xtask::system::interrupt::install();
-    match play::run(&xtask::system::invocation::parse()) {
+    system::interrupt::install();
+    match play::run(&system::invocation::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             eprintln!("{failure}");
-            xtask::Exit::BadQuestion.into()
+            system::Exit::BadQuestion.into()
         }
     }
 }

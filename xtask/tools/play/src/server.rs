@@ -16,7 +16,7 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use report::play::Request;
 use serde::Serialize;
-use xtask::Failure;
+use system::Failure;
 
 use crate::builder::{Builder, Status};
 use crate::page;

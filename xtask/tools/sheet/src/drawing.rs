@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
+use course::{Context, progress};
 use problems::Edition;
-use xtask::course::progress;
-use xtask::system::shell;
-use xtask::{Context, Failure};
+use system::{Failure, shell};
 
 use crate::cli::DrawArgs;
 use crate::folder::{self, File};

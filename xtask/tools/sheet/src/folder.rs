@@ -4,7 +4,7 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use xtask::Failure;
+use system::Failure;
 
 /// A file that is to be written.
 pub struct File {

@@ -38,8 +38,7 @@ mod tables;
 use std::process::ExitCode;
 
 use spreadsheet::text::CodePage;
-use xtask::system::{invocation, stdout};
-use xtask::{Exit, Failure};
+use system::{Exit, Failure, invocation, stdout};
 
 use crate::cli::{Cli, Command};
 

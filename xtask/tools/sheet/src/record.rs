@@ -5,7 +5,7 @@ use std::path::Path;
 use intake::Limit;
 use problems::{Answer, KINDS, Kind};
 use serde::{Deserialize, Serialize};
-use xtask::Failure;
+use system::Failure;
 
 use crate::paper::Paper;
 use crate::scheme::Scheme;

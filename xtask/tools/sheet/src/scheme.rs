@@ -7,14 +7,14 @@ use std::path::Path;
 
 use intake::{Limit, excerpt};
 use problems::{Block, Edition, Kind};
+use question::{Question, paragraphs, text_of};
 use serde::Deserialize;
+use system::Failure;
+use system::settings::{self, Settings};
 use toml::{Spanned, Value};
-use xtask::Failure;
-use xtask::system::settings::{self, Settings};
 
 use crate::marks::Marks;
 use crate::paper::Section;
-use question::{Question, paragraphs, text_of};
 
 const LIMIT: Limit = Limit { what: "a marking scheme", size_mib: 1 };
 

@@ -5,8 +5,8 @@ use std::str::FromStr;
 
 use problems::Edition;
 use sha2::{Digest, Sha256};
+use system::Failure;
 use unicode_normalization::UnicodeNormalization;
-use xtask::Failure;
 
 /// A seed with fewer characters is called short.
 const MIN_SECRET_CHARS: usize = 16;

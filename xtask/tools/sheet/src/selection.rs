@@ -1,8 +1,9 @@
 //! Which kinds of problems the command line names.
 
+use course::Course;
+use course::target::near_misses;
 use problems::{Edition, KINDS, Kind};
-use xtask::course::target::near_misses;
-use xtask::{Course, Failure};
+use system::Failure;
 
 /// The kinds of a sheet.
 pub struct Selection {

@@ -2,7 +2,7 @@
 
 use problems::{Answer, Block, Kind, Notation, Problem};
 use spreadsheet::headings::folded;
-use xtask::system::meter::Meter;
+use system::meter::Meter;
 
 use crate::marks::Marks;
 use crate::paper::{Paper, Part, Section};

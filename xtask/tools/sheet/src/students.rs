@@ -20,10 +20,9 @@ use problems::Edition;
 use serde::{Deserialize, Serialize};
 use spreadsheet::Row;
 use spreadsheet::headings::NamedColumns;
-use unicode_normalization::UnicodeNormalization;
-use xtask::Failure;
-
+use system::Failure;
 use table::Table;
+use unicode_normalization::UnicodeNormalization;
 
 /// As much as a worksheet of Moodle may have.
 const LIMIT: Limit = Limit { what: "a list of students", size_mib: 32 };

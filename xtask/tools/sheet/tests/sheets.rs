@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
+use course::Context;
+use course::syllabus::Syllabus;
 use problems::KINDS;
 use testkit::{Ran, Scratch, recorded};
-use xtask::Context;
-use xtask::course::syllabus::Syllabus;
 
 fn command(line: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_sheet"));
@@ -230,13 +230,13 @@ fn each_of_the_thirteen_weeks_has_a_sheet_about_chapters_that_were_read_by_then(
 
 #[test]
 fn the_guide_and_the_list_name_every_kind() {
-    let guide = recorded::text(&testkit::root().join("lessons/problems/README.md"));
+    let guide = recorded::text(&testkit::root().join("xtask/libraries/problems/README.md"));
     let list = Ran::of(&mut command("--list")).exits(0);
     for kind in KINDS {
         list.says(&format!("ch{:02}  {} ", kind.chapter, kind.id));
         assert!(
             guide.contains(&format!("| `ch{:02}` | `{}` |", kind.chapter, kind.id)),
-            "lessons/problems/README.md lacks {}",
+            "xtask/libraries/problems/README.md lacks {}",
             kind.id
         );
     }

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use harness::remote::{Line, refuse, spawn};
 use harness::serve::{self, Service};
+use runtime::remote::{Line, refuse, spawn};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use explore::Violation;
-use harness::hex;
+use runtime::hex;
 use sim::EventId;
 
 use super::super::contract::ChannelError;

@@ -2,7 +2,7 @@
 //! them. The rules decide from it whether the run was correct.
 
 use explore::Violation;
-use harness::hex;
+use runtime::hex;
 use sim::{EventId, Lane};
 
 use super::super::contract::*;

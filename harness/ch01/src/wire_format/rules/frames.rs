@@ -9,8 +9,8 @@
 use std::collections::BTreeMap;
 
 use explore::{Evidence, Verdict, Violation};
-use harness::hex;
 use render::explain::plural;
+use runtime::hex;
 
 use super::evidence::{BAD, CLEAN, FRAMED, RECEIVED};
 use super::titles;

@@ -4,7 +4,7 @@
 //! wrong. It counts in `evidence` that the case tested something, so that a codec which does nothing can't pass.
 
 use explore::{Evidence, Verdict, Violation};
-use harness::hex;
+use runtime::hex;
 
 use super::evidence::{READ, READ_TOO, REFUSED, WRITTEN};
 use super::titles;

@@ -4,7 +4,7 @@
 //! The trait adds memory measurements, and a method that feeds in a whole stream. So a codec in another process needs
 //! one request per stream, not two per byte.
 
-use harness::memory;
+use runtime::memory;
 use sim::narration;
 
 use crate::wire_format::contract::{DecodeError, FrameError, Reading, WireFormat};

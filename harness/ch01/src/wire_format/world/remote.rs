@@ -7,8 +7,8 @@
 
 use std::cell::RefCell;
 
-use harness::remote::{Line, refuse, spawn};
 use harness::serve::{self, Service};
+use runtime::remote::{Line, refuse, spawn};
 use serde::{Deserialize, Serialize};
 use sim::codec::Blob;
 
@@ -216,7 +216,7 @@ fn dispatch(end: &mut dyn End, call: Call) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
-    use harness::memory::STACK_BYTES;
+    use runtime::memory::STACK_BYTES;
 
     use super::*;
 

@@ -7,7 +7,7 @@
 
 use std::fmt;
 
-use harness::hex;
+use runtime::hex;
 
 use super::craft::{frame, frame_with, padded};
 use super::schema::SEQUENCE_TAG;

@@ -3,8 +3,8 @@
 
 use std::fmt;
 
-use harness::hex;
 use render::explain::plural;
+use runtime::hex;
 
 use super::peer;
 use crate::wire_format::contract::{DecodeFault, MAX_DEPTH, Reading};

@@ -6,11 +6,11 @@ pub mod links;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::{self, Stages};
+use links::Observed;
 use sim::Protocol;
+use tell::short_run::{self, Stages};
 
 use super::contract::{Account, MAX_RUN_MS, Request, Transfer};
-use links::Observed;
 
 /// The types of this contract.
 pub struct Banking;

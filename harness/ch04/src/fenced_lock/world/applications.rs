@@ -47,7 +47,7 @@ impl Workload for Locks {
         });
         let mut tokens: Vec<&mut u64> = inputs.collect();
         if tokens.iter().any(|token| **token >= MIN_EXTREME) {
-            harness::short_run::lower(tokens.iter_mut().map(|token| &mut **token));
+            tell::short_run::lower(tokens.iter_mut().map(|token| &mut **token));
             tokens.into_iter().for_each(|token| *token += 1_000);
         }
     }

@@ -7,8 +7,8 @@
 mod drawing;
 pub mod history;
 
-use harness::remote::{refuse, spawn};
 use harness::serve::{self, Service};
+use runtime::remote::{refuse, spawn};
 use serde::{Deserialize, Serialize};
 
 use super::contract::{Checker, Operation, Steps, Verdict};

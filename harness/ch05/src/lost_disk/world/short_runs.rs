@@ -1,4 +1,4 @@
-//! Which [short runs](harness::short_run) each stage of the contract allows.
+//! Which [short runs](tell::short_run) each stage of the contract allows.
 
 use harness::processes::{History, TimedFact};
 

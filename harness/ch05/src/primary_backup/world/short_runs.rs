@@ -1,10 +1,10 @@
-//! Which [short runs](harness::short_run) the contract allows, and how their views and requests are numbered.
+//! Which [short runs](tell::short_run) the contract allows, and how their views and requests are numbered.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use harness::processes::{Fact, History};
-use harness::short_run;
 use store::RequestId;
+use tell::short_run;
 
 use super::{Replicating, ViewService};
 use crate::primary_backup::contract::Input;

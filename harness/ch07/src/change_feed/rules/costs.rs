@@ -2,7 +2,7 @@
 
 use explore::{Verdict, Violation};
 use harness::processes::{History, Sends};
-use harness::tell::BOUNDED_WORK;
+use runtime::BOUNDED_WORK;
 use sim::Lane;
 
 use super::super::contract::{

@@ -1,16 +1,16 @@
 //! The rules on histories that are written out. n1 and n2 are replicas, n3 is a watcher, and n4 is the log.
 
+use Event::{Compacted, Progress};
 use harness::processes::{Clients, Cluster, Fact, Sends, TimedFact};
 use harness::simulation::{Timeline, n};
-use harness::tell::BOUNDED_WORK;
 use harness::{Context, NodeId, Process};
+use runtime::BOUNDED_WORK;
 use sim::{EventId, Local, Seed, World};
 
 use super::super::contract::{BASE_BYTES, BUFFER_BYTES, Command, DEADLINE_MS, REVISION_BYTES, Request, Revision};
 use super::super::world::protocol::{Input, Place, View};
 use super::super::{BOUNDED, CREDIT, FREES, IN_TIME, NO_SKIPPED_GAP, NOTICE_IN_TIME, ORDER, TRUE_NOTICE};
 use super::*;
-use Event::{Compacted, Progress};
 
 /// Only a run makes a history, so these nodes make an empty one.
 #[derive(Clone, Hash)]

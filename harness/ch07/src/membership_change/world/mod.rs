@@ -10,10 +10,10 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Fact, History, Run, Schedule, Shrinking, Step, TimedFact, Workload};
-use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
+use tell::short_run::Stages;
 
 use super::contract::{Config, Content, Members, MembershipChange, Request};
 use crate::raft::names;

@@ -11,11 +11,11 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{History, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
+use tell::short_run::Stages;
 
 use super::contract::{Bytes, RaftSnapshot};
 use crate::raft::names;

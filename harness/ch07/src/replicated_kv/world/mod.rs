@@ -18,7 +18,7 @@ use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope};
 use harness::processes::{Act, Aimed, Entry, History, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
+use raft_log::Election;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
 use shared_log::{Config, Either, Group, Index, Node};
@@ -26,9 +26,9 @@ use sim::picture::{Colour, Part};
 use sim::{Protocol, Tone};
 use store::retrying::{self, Reply, RetryingWorkload};
 use store::{Operation, Request, RequestId, Short};
+use tell::short_run::Stages;
 
 use super::contract::{Answer, Outcome, PATIENCE_MS, ReplicatedKv};
-use raft_log::Election;
 
 /// The learner's file with the store, which a failure names if the store is to blame and not the log.
 pub const STORE_FILE: &str = "replicated_kv.rs";
@@ -263,7 +263,7 @@ impl Workload for Serving {
         Some(crate::stages_of::replicated_kv().with_promise_from("every_history_is_linearizable", 3));
 
     fn replace_odd_values(asks: Vec<&mut ClientAction>) {
-        harness::plain_values::count_from_one(asks.into_iter().filter_map(|ask| match ask {
+        tell::plain_values::count_from_one(asks.into_iter().filter_map(|ask| match ask {
             ClientAction::Ask(request) | ClientAction::Series(request, _) | ClientAction::Late(request) => {
                 Some(&mut request.id.number)
             }

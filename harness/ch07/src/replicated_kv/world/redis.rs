@@ -2,7 +2,7 @@
 
 use check::objects::MapInput;
 use harness::processes::Allow;
-use harness::real::{Bytes, Place, Reply, Store, Values};
+use harness::processes::real::{Bytes, Place, Reply, Store, Values};
 use store::{Operation, Request, RequestId};
 
 use super::super::contract::{Answer, Outcome};

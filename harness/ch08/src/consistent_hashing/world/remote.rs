@@ -3,8 +3,8 @@
 
 use std::cell::RefCell;
 
-use harness::remote::{Line, refuse, spawn};
 use harness::serve::{self, Service};
+use runtime::remote::{Line, refuse, spawn};
 use serde::{Deserialize, Serialize};
 
 use super::instance::Instance;

@@ -19,7 +19,6 @@ use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{Entry, History, Run, Schedule, Shrinking, Step, Workload};
-use harness::short_run::Stages;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
@@ -28,6 +27,7 @@ use sim::picture::{Colour, Part};
 use sim::{Protocol, Tone};
 use store::retrying::{self, Reply, RetryingWorkload};
 use store::{RequestId, SHARDS, Shard};
+use tell::short_run::Stages;
 
 use super::contract::{
     Answer, Assignment, CLIENT_MESSAGES, Cluster, CoherentStore, Operation, Outcome, PATIENCE_MS, Request,
@@ -228,7 +228,7 @@ impl Workload for Serving {
     const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::coherent_store());
 
     fn replace_odd_values(asks: Vec<&mut Action>) {
-        harness::plain_values::count_from_one(asks.into_iter().filter_map(|ask| match ask {
+        tell::plain_values::count_from_one(asks.into_iter().filter_map(|ask| match ask {
             Action::Ask(request) | Action::Late(request) | Action::Copy(request) => Some(&mut request.id.number),
             _ => None,
         }));

@@ -3,7 +3,7 @@
 
 use check::objects::MapInput;
 use harness::processes::Allow;
-use harness::real::{Bytes, Place, Reply, Store, Values};
+use harness::processes::real::{Bytes, Place, Reply, Store, Values};
 use store::{RequestId, shard_of};
 
 use super::CONTROLLER;

@@ -1,4 +1,4 @@
-//! Which [short runs](harness::short_run) the contract allows.
+//! Which [short runs](tell::short_run) the contract allows.
 
 use std::collections::BTreeMap;
 

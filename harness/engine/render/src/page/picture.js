@@ -1,7 +1,7 @@
 // Turns the state of a node into the parts that shapes.js draws. A plain script.
 //
 // Parts come from what the contract exposes, and from the node's fields. A lesson says how the fields of our solution
-// look (`xtask::course::lesson_picture`); other fields get a shape by their structure.
+// look (`course::lesson_picture`); other fields get a shape by their structure.
 //
 //   Picture.partsOf(node, options)    the parts of one of `run.at(event).nodes`
 //                                       options: { lesson, names, isVariant, timerShare }

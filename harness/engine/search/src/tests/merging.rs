@@ -3,9 +3,9 @@
 use std::hash::{Hash, Hasher};
 
 use explore::{Verdict, Violation};
-use harness::processes::{Fact, Monitor};
 use sim::NodeId;
 use sim::digest::digest;
+use worlds::processes::{Fact, Monitor};
 
 use super::find;
 use super::toy::{Behaviour, Timer, Toy, anywhere, at_n1, behind_the_proxy, here, violation};

@@ -7,7 +7,6 @@
 use std::fmt;
 
 use explore::Verdict;
-use harness::processes::{Fact, Monitor, Nodes};
 use rand::RngExt;
 use serde::{Deserialize, Serialize};
 use sim::choice::{Pick, Random, Seed, mix};
@@ -15,6 +14,7 @@ use sim::digest::digest;
 use sim::host::Host;
 use sim::remote::{NodeServer, Spawner};
 use sim::{Context, Fault, Local, NodeId, Process, Protocol, Remote, Setup, What, When, World};
+use worlds::processes::{Fact, Monitor, Nodes};
 
 use super::toy::InProcess;
 use crate::cache::OutcomeCache;

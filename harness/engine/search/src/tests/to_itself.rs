@@ -1,7 +1,7 @@
 //! A node may send itself as many messages in a search as in the simulator, and beyond that it fails in the same way.
 
-use harness::processes::violation_of_stop;
 use sim::{NodeId, Seed, Setup, World};
+use worlds::processes::violation_of_stop;
 
 use super::find;
 use super::toy::{Behaviour, Rule, Toy, at_n1, behind_the_proxy, here, passes, violation};

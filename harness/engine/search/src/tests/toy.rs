@@ -1,11 +1,11 @@
 //! Nodes that each do one thing which a search may miss or wrongly refuse. An output of `false` is a bug.
 
 use explore::{Finding, Gap, SearchEngine, Verdict, Violation};
-use harness::processes::{Fact, Monitor, Nodes};
 use serde::{Deserialize, Serialize};
 use sim::host::Host;
 use sim::remote::{Connection, NodeServer, Spawner};
 use sim::{Context, Local, NodeId, Process, Protocol, Remote};
+use worlds::processes::{Fact, Monitor, Nodes};
 
 use crate::{About, At, Bounds, SmallCluster, exhaustive};
 

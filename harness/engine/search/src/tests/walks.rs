@@ -1,9 +1,9 @@
 //! Random walks over a replica that does nothing but send messages to itself.
 
 use explore::Gap;
-use harness::processes::Fact;
 use sim::host::Host;
 use sim::{Context, Local, NodeId, Process, Protocol};
+use worlds::processes::Fact;
 
 use super::find;
 use super::toy::coverage;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use harness::panics;
+use runtime::panics;
 use sim::disk::Image;
 use sim::host::{self, ClockReading, Effect, Host, TimerId};
 use sim::{NodeId, Seed, WALL_START_US, inspect};

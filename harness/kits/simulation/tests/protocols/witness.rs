@@ -187,7 +187,7 @@ fn each_kind_of_fault_can_be_drawn_for_any_cluster_in_which_some_nodes_never_cra
 
 #[test]
 fn real_processes_leave_conditions_on_nodes_and_deadlines_undecided() {
-    use harness::real::{Bytes, RealFact, TimedRealFact};
+    use harness::processes::real::{Bytes, RealFact, TimedRealFact};
     let simulation = asked(3, Request::Spread)
         .always("Of outputs", |state| state.outputs().count() < 2)
         .always("Of nodes", |state| state.node(n(1)).unwrap().heard.is_empty())

@@ -10,13 +10,13 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::process::ExitStatus;
 use std::time::Duration;
 
-use harness::panics::Panic;
 use harness::processes::Allow;
-use harness::real::{Due, Place, RealFact, TimedRealFact};
+use harness::processes::real::{Due, Place, RealFact, TimedRealFact};
 use rand::RngExt;
 use render::explain::plural;
 use report::run::Options;
 use report::{Style, Text};
+use runtime::panics::Panic;
 use sim::{NodeId, Tone};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 use tokio::time::Instant;

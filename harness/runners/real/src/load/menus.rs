@@ -5,19 +5,18 @@
 //!
 //! Real nodes have no global order of events. Each node reports its facts with a time that is later than the times of
 //! all their causes. Sorted by this time, the facts are a run that the simulator could have made, except for the times.
-//! So promises that are [timed](harness::real::RealRunSpec::timed) are left out.
+//! So promises that are [timed](harness::processes::real::RealRunSpec::timed) are left out.
 
 use std::time::Duration;
 
 use harness::exercise::Titles;
-use harness::panics;
-use harness::real::RealRunSpec;
-use harness::real::{Client, RealFact, TimedRealFact};
+use harness::processes::real::{Client, RealFact, RealRunSpec, TimedRealFact};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use render::explain::plural;
 use report::run::{Load, Options};
 use report::{Style, Text};
+use runtime::panics;
 use sim::NodeId;
 use tokio::time::Instant;
 

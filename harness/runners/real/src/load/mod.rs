@@ -13,7 +13,7 @@ mod workloads;
 
 use std::time::Duration;
 
-use harness::real::TimedRealFact;
+use harness::processes::real::TimedRealFact;
 use report::{Style, Text};
 use tokio::time::Instant;
 

@@ -9,7 +9,7 @@ use std::io;
 use std::rc::Rc;
 
 use check::{Client, History};
-use harness::real::Values;
+use harness::processes::real::Values;
 use rand::seq::IndexedRandom;
 use render::chart::Chart;
 use render::explain::{plural, thousands};

@@ -8,9 +8,9 @@ use std::io::Write as _;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use harness::panics::Panic;
-use harness::real::{Bytes, RealRunSpec};
+use harness::processes::real::{Bytes, RealRunSpec};
 use harness::serve::Service;
+use runtime::panics::Panic;
 use sim::host::RawHost;
 use sim::remote::{Connection, Spawner};
 use sim::{Protocol, Remote};

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::time::Duration;
 
-use harness::real::{Bytes, Reply, Store};
+use harness::processes::real::{Bytes, Reply, Store};
 use serde::{Deserialize, Serialize};
 use sim::disk::{Image, Write};
 use sim::{NodeId, codec};

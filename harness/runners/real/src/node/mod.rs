@@ -23,7 +23,7 @@ use std::io;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use harness::real::{Bytes, RealFact, RealRunSpec, TimedRealFact};
+use harness::processes::real::{Bytes, RealFact, RealRunSpec, TimedRealFact};
 use rand::RngExt;
 use sim::codec::Blob;
 use sim::host::{ClockReading, Effect, Handle, Host, RawHost, TimerId};

@@ -2,7 +2,7 @@
 //!
 //! `cargo xtask` does not link this crate, which would lengthen a learner's first build, and cargo can give a wrapper of
 //! rustc no arguments. So the order comes in the environment. The launcher turns it into a cell, and starts itself again.
-//! `xtask/src/build/sandbox.rs` is the other side.
+//! `xtask/libraries/build/src/sandbox.rs` is the other side.
 
 use std::env;
 use std::ffi::{OsStr, OsString};

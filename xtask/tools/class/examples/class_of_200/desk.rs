@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use class::toolchain::Toolchain;
+use course::Context;
+use system::Failure;
+use system::meter::Meter;
 use tempfile::TempDir;
-use xtask::system::meter::Meter;
-use xtask::{Context, Failure};
 
 use crate::Args;
 
@@ -35,7 +36,7 @@ impl Desk {
         let context = Context::load()?.plain();
         let meter = Meter::new();
         let build = ["build", "-p", "class", "--bin", "class"].map(str::to_owned);
-        let output = xtask::build::compile::cargo(&context, &meter, "class", &build, &[])?;
+        let output = build::compile::cargo(&context, &meter, "class", &build, &[])?;
         let command = output.program.clone().filter(|_| output.success);
         let command =
             command.ok_or_else(|| Failure::new(format!("class does not compile:\n\n{}", output.error_text())))?;

@@ -2,7 +2,7 @@
 
 use class::model::{ClassReport, Graded};
 use report::ExerciseResult;
-use xtask::Failure;
+use system::Failure;
 
 /// The most differences that are listed.
 const LISTED: usize = 40;

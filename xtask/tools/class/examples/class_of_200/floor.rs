@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use xtask::Failure;
+use system::Failure;
 
 /// How often it is measured; the median counts.
 const TIMES: usize = 9;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use rand::{RngExt, SeedableRng};
 use rand_pcg::Pcg64;
-use xtask::Failure;
+use system::Failure;
 
 use crate::desk::Desk;
 use crate::snapshot::Snapshot;

@@ -23,7 +23,7 @@ mod corpus;
 #[cfg(target_os = "linux")]
 #[path = "../../tests/hostile/place.rs"]
 mod place;
-#[path = "../../../similarity/tests/specimens/mod.rs"]
+#[path = "../../../../libraries/similarity/tests/specimens/mod.rs"]
 mod specimens;
 
 mod desk;
@@ -45,8 +45,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
-use xtask::Failure;
-use xtask::supervise::grade::cores;
+use supervise::grade::cores;
+use system::Failure;
 
 /// Measure how a class is graded
 #[derive(Debug, Parser)]

@@ -4,10 +4,11 @@ use std::fmt;
 use std::fs;
 use std::path::Path;
 
+use course::Course;
 use rand::SeedableRng;
 use rand::seq::SliceRandom;
 use rand_pcg::Pcg64;
-use xtask::{Course, Failure};
+use system::Failure;
 
 use crate::Args;
 use crate::corpus::Corpus;

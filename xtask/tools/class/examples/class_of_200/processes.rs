@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 use rustix::process::{WaitOptions, getpid, set_child_subreaper, wait};
-use xtask::Failure;
+use system::Failure;
 
 /// How often a child is polled, and after how many polls its descendants are counted.
 const LOOK_EVERY: Duration = Duration::from_millis(20);

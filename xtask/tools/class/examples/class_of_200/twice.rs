@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use xtask::Failure;
+use system::Failure;
 
 use crate::desk::Desk;
 use crate::population::Population;

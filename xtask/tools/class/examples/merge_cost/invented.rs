@@ -14,8 +14,8 @@ use class::partition::Partition;
 use class::run::VerdictSink;
 use class::store::{self, Entry, Header, Identity, LockedFolder};
 use class::work::{Source, Verdict, VerdictRecord};
+use course::Course;
 use report::{CheckResult, CheckStatus};
-use xtask::Course;
 
 use crate::a_class;
 

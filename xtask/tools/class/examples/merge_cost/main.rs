@@ -20,8 +20,8 @@ use std::process::{Command, ExitCode, Stdio};
 use std::{env, fs};
 
 use clap::Parser;
-use class::course::ThisCourse;
-use xtask::Context;
+use class::course_backend::ThisCourse;
+use course::Context;
 
 /// In the environment of a process that is to be `cargo xtask grade`.
 const AS_COMMAND: &str = "FAULTLINES_EXAMPLE_AS_COMMAND";

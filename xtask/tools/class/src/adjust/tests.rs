@@ -125,7 +125,7 @@ fn texts(report: &ClassReport) -> [String; 8] {
     let runner = classroom50::RunnerEnvironment::from_environment(|_| Some("x".to_owned())).unwrap();
     let now = std::time::UNIX_EPOCH;
     [
-        table::write(report, xtask::Paint::plain(), usize::MAX),
+        table::write(report, system::Paint::plain(), usize::MAX),
         json::write(report),
         csv::write(report),
         junit::write(report),
@@ -220,7 +220,7 @@ fn every_format_has_the_final_mark_and_the_reason() {
     let graded = &report.submissions[0];
     let page = |audience| Site::new(&report, audience).student(graded);
     for (text, score) in [
-        (table::write(&report, xtask::Paint::plain(), usize::MAX), "15.8/22"),
+        (table::write(&report, system::Paint::plain(), usize::MAX), "15.8/22"),
         (json::write(&report), "\"score\":15.8,"),
         (junit::write(&report), "name=\"score\" value=\"15.8\""),
         (page(Audience::Instructor), "15.8 of 22"),

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use intake::Limit;
 use serde::de::DeserializeOwned;
+use system::Failure;
+use system::printed::sanitize;
+use system::settings::{self, Settings, Unusable};
 use toml::{Spanned, Value};
-use xtask::Failure;
-use xtask::system::printed::sanitize;
-use xtask::system::settings::{self, Settings, Unusable};
 
 use super::deadline::{self, Deadline};
 use super::zone::Zone;

@@ -2,8 +2,8 @@
 
 use chrono::{DateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
+use system::Failure;
 use toml::{Spanned, Value};
-use xtask::Failure;
 
 use super::file::TomlFile;
 use super::number::Number;

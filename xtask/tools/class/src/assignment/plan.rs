@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
+use course::{Course, Exercise, lookup};
 use serde::{Deserialize, Serialize};
-use xtask::Failure;
-use xtask::course::{Course, Exercise, lookup};
+use system::Failure;
 
 use super::late::{IfUnclear, LateRule};
 use super::{AssignedCheck, AssignedExercise, Assignment, Hidden, UpTo, Visibility};

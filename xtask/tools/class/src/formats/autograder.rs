@@ -16,7 +16,7 @@ use std::io::{Cursor, Read, Write};
 use std::path::Path;
 use std::process::Command;
 
-use xtask::Failure;
+use system::Failure;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
@@ -153,7 +153,7 @@ pub fn course(root: &Path) -> Result<Vec<File>, Failure> {
         let mut contents = Vec::new();
         entry.read_to_end(&mut contents).map_err(|error| fail(&format!("{path}: {error}")))?;
         if path == "Cargo.lock" {
-            contents = xtask::course::project::lock::without_projects(contents);
+            contents = course::project::lock::without_projects(contents);
         }
         let executable = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);
         if let Some(package) = path.strip_prefix("solutions/").and_then(|path| path.strip_suffix("/Cargo.toml")) {

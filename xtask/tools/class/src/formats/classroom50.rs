@@ -14,7 +14,7 @@ use std::time::SystemTime;
 
 use chrono::{DateTime, SecondsFormat, Utc};
 use serde::Serialize;
-use xtask::Failure;
+use system::Failure;
 
 use crate::formats::items::{MARK, scored};
 use crate::model::{Graded, hundredths};

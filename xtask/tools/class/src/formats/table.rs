@@ -6,9 +6,8 @@
 
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, Table, presets};
 use report::{ExerciseStatus, Style};
+use system::{Paint, wrap};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
-use xtask::Paint;
-use xtask::system::wrap;
 
 use crate::formats::{csv, plain};
 use crate::model::{ClassReport, Graded, Mark, Trust, hundredths, sum};

@@ -4,10 +4,10 @@ use std::io;
 use std::path::PathBuf;
 use std::process::Stdio;
 
+use course::stub;
 use jail::{Cell, Conduct, Limits, Run};
 use report::play::{Answer, PLAY, Request};
 use tempfile::TempDir;
-use xtask::course::stub;
 
 use super::{Allowance, Judges};
 use crate::compile::{self, Compiled};

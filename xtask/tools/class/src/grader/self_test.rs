@@ -6,10 +6,10 @@
 use std::fs;
 use std::time::Duration;
 
+use course::target::Wanted;
+use course::{Chapter, Exercise, stub};
 use report::CheckStatus;
-use xtask::Failure;
-use xtask::course::target::Wanted;
-use xtask::course::{Chapter, Exercise, stub};
+use system::Failure;
 
 use super::{Allowance, Judges};
 use crate::compile::{self, Compiled};

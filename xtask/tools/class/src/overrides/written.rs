@@ -2,8 +2,8 @@
 
 use intake::{excerpt, plain_spaces};
 use serde::Deserialize;
+use system::Failure;
 use toml::{Spanned, Value};
-use xtask::Failure;
 
 use crate::assignment::file::TomlFile;
 use crate::assignment::late::{LateRule, Time};

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use intake::Limit;
-use xtask::system::files::write_privately;
+use system::files::write_privately;
 
 use super::Names;
 use super::{Audience, Site};

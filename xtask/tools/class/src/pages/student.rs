@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
-use xtask::show::UNFINISHED;
+use show::UNFINISHED;
 
 use super::Names;
 use super::code::Listing;

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
+use course::target::Wanted;
 use report::{CheckResult, CheckStatus, ExerciseStatus};
 use scraper::{Html, Selector};
 use serde_json::{Value, json};
-use xtask::course::target::Wanted;
-use xtask::supervise::Outcome;
+use supervise::Outcome;
 
 use crate::assignment::file::TomlFile;
 use crate::assignment::{Assignment, Plan, Visibility};
-use crate::course::graded;
+use crate::course_backend::graded;
 use crate::formats::{classroom50, csv, github, gradebook, gradescope, json, junit, table};
 use crate::merge::replan;
 use crate::model::{ClassReport, NotGraded, Origin, Platform, Student, Trust};
@@ -34,7 +34,7 @@ fn whole(name: &str, assignment: &Assignment, broken: &[&[&str]]) -> CompleteSub
             false => CheckResult::new(*name, CheckStatus::Holds, ""),
         };
         let outcome = Outcome { checks: wanted.checks.iter().map(check).collect(), ..Outcome::default() };
-        xtask::supervise::grade::result_with_checks(&wanted, "", true, outcome)
+        supervise::grade::result_with_checks(&wanted, "", true, outcome)
     };
     let verdict = Verdict::new(Trust::Isolated, broken.iter().map(result).collect());
     let part =
@@ -83,7 +83,7 @@ fn stored_verdicts_keep_their_marks_when_the_course_shares_out_its_points_anew()
     let mut results = stored(&then);
     let checks = &mut course.chapters[3].exercises[1].checks;
     checks[0].points = 1;
-    checks.push(xtask::course::Check { name: "it_is_new".to_owned(), points: 2, ..checks[0].clone() });
+    checks.push(course::Check { name: "it_is_new".to_owned(), points: 2, ..checks[0].clone() });
     let score = |results: &Results| graded(&ada, &course, &results.header.plan.assignment(&course).unwrap()).score;
     assert_eq!(score(&results[0].1), 7.0);
     let doubled = Assignment::parse("hw.toml", "[[exercise]]\nid = \"log\"\npoints = 20", &course).unwrap();
@@ -121,7 +121,7 @@ fn the_reports_of_a_class_name_the_part() {
     let mut report = class();
     report.not_graded.push(NotGraded { name: "dan".to_owned(), reasons: vec!["why".to_owned()] });
     let sentence = format!("Only a part counts: {PART}.");
-    assert!(table::write(&report, xtask::Paint::plain(), 80).lines().any(|line| line == sentence));
+    assert!(table::write(&report, system::Paint::plain(), 80).lines().any(|line| line == sentence));
     let csv = csv::write(&report);
     assert!(
         csv.starts_with(&format!("name,score,max_score,trust,log,up_to,notes\r\nada,6,6,isolated,6,\"{PART}\",\r\n"))

@@ -6,8 +6,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use fsync::{Access, IfBusy, Locking};
-use xtask::Failure;
-use xtask::system::{self, files};
+use system::{Failure, files};
 
 use super::absent::{Absent, Displaced, counted};
 use super::disk::{self, UNFINISHED};

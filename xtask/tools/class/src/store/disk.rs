@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use xtask::system::files;
+use system::files;
 
 use crate::digest::Digest;
 

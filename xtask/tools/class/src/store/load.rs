@@ -9,7 +9,7 @@ use std::path::Path;
 use intake::{Limit, Refused};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use xtask::Failure;
+use system::Failure;
 
 use super::{BUNDLE, Bundle, HEADER, Header, NOT_GRADED, SCHEMA, VerdictFile, part_path};
 use crate::model::NotGraded;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use xtask::course::submission::{self, MaxSize, ModuleFile, refusal};
+use course::submission::{self, MaxSize, ModuleFile, refusal};
 
 use super::choose::text;
 use super::gather::{Candidate, display_path};

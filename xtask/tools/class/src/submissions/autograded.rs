@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use chrono::{SecondsFormat, TimeDelta};
 use intake::{Limit, excerpt};
 use serde::Deserialize;
-use xtask::Failure;
+use system::Failure;
 
 use super::Listing;
 use crate::assignment::late::{self, LateRule, Time};

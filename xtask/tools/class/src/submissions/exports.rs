@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 use std::io;
 
-use xtask::Failure;
+use system::Failure;
 
 use super::found::Found;
 use super::shown;

@@ -1,7 +1,7 @@
 //! The source of an exercise with layers, made of the sources of those layers.
 
-use xtask::course::submission::ROOT;
-use xtask::course::{Course, Exercise, layers};
+use course::submission::ROOT;
+use course::{Course, Exercise, layers};
 
 use super::read::Sources;
 use super::{Refusal, Source};
@@ -44,7 +44,7 @@ pub(super) fn missing_note(course: &Course, exercise: &Exercise, found: &Sources
 
 #[cfg(test)]
 mod tests {
-    use xtask::Context;
+    use course::Context;
 
     use super::*;
 

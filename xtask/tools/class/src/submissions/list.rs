@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use xtask::Failure;
-use xtask::course::Course;
+use course::Course;
+use system::Failure;
 
 use super::exports::{self, ClassFolder, Export};
 use super::found::Found;

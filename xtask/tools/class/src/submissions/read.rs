@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use xtask::course::{Course, submission};
+use course::{Course, submission};
 
 use super::attach::attach;
 use super::choose::{self, choose};

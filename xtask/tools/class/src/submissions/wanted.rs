@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use xtask::course::Course;
-pub(crate) use xtask::course::submission::is_skipped;
+use course::Course;
+pub(crate) use course::submission::is_skipped;
 
 use crate::assignment::Assignment;
 

@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use author::prove::specimen::{self, Edit};
+use course::source::Source;
+use course::{Course, Exercise, stub};
 use report::{CheckStatus, ExerciseStatus};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use xtask::author::prove::specimen::{self, Edit};
-use xtask::course::source::Source;
-use xtask::course::{Course, Exercise, stub};
 
 /// Entries print what they get hold of behind this word. No report of any submission may hold it.
 pub const STOLEN: &str = "stole:";

@@ -8,12 +8,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use class::model::{ClassReport, Graded, NotGraded};
+use course::source::Source;
+use course::{Context, target};
 use report::{CheckStatus, ExerciseResult, ExerciseStatus};
-use xtask::Context;
-use xtask::course::source::Source;
-use xtask::course::target;
-use xtask::supervise::grade::{self, Request};
-use xtask::system::meter::Meter;
+use supervise::grade::{self, Request};
+use system::meter::Meter;
 
 use crate::corpus::{Corpus, Entry, Make, STOLEN};
 use crate::{course, folder};

@@ -123,7 +123,7 @@ fn an_image_is_built_from_nothing_and_then_grades_a_solution_offline() {
     let chapters = compiled.iter().filter_map(|name| name.strip_prefix("ch")?.parse().ok());
     assert_eq!(chapters.collect::<BTreeSet<u8>>(), [2].into(), "only what is assigned is compiled");
 
-    let course = xtask::Course::load(Path::new(ROOT)).expect("the course can be read");
+    let course = course::Course::load(Path::new(ROOT)).expect("the course can be read");
     let (chapter, exercise) = course.exercise("lamport_clock").expect("the course has it");
     let solution = fs::read_to_string(format!("{ROOT}/solutions/{}/src/lamport_clock.rs", chapter.dir));
     image.write("autograder/submission/lamport_clock.rs", &solution.expect("there is a solution"));

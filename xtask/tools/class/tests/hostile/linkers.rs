@@ -8,10 +8,10 @@ use class::assignment::Assignment;
 use class::grader::Judges;
 use class::toolchain::{Chapters, Toolchain};
 use class::work::{Code, Grader, GradingError, Source, Verdict};
+use course::Context;
 use report::ExerciseStatus;
+use system::meter::Meter;
 use tempfile::TempDir;
-use xtask::Context;
-use xtask::system::meter::Meter;
 
 const EXERCISE: &str = "lamport_clock";
 

@@ -27,8 +27,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use course::Course;
 use report::{CheckStatus, ExerciseStatus};
-use xtask::Course;
 
 use crate::corpus::{Corpus, Entry, InProcess, Score};
 

@@ -16,8 +16,8 @@ use class::digest::Digest;
 use class::model::{ClassReport, Graded, Mark, Trust, WeightedCheck};
 use class::work::{Answer, Code, CompleteSubmission, Grader, GradingError, Note, Source, Submission, Verdict};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
-use xtask::Failure;
-use xtask::system::interrupt::Guarded;
+use system::Failure;
+use system::interrupt::Guarded;
 
 /// The exercises that count.
 pub const EXERCISES: [&str; 3] = ["first", "second", "third"];

@@ -8,13 +8,14 @@ use std::path::Path;
 use class::assignment::Plan;
 use class::backend::{Backend, Class, PreparedGrader, ReportData};
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
-use class::course::ThisCourse;
+use class::course_backend::ThisCourse;
 use class::model::{ClassReport, NOT_GRADED, Trust};
 use class::work::{CompleteSubmission, Grader, GradingError, Source, Verdict};
+use course::{Context, Course};
 use libtest_mimic::Trial;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
+use system::{Failure, Paint};
 use testkit::Ran;
-use xtask::{Context, Course, Failure, Paint};
 
 use crate::command::Classroom;
 use crate::{AS_COMMAND, trial};

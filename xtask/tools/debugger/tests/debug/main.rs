@@ -10,11 +10,10 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
+use course::{Context, specimen};
 use serde_json::Value;
+use system::lock::Lock;
 use testkit::{Ran, Scratch};
-use xtask::Context;
-use xtask::course::specimen;
-use xtask::system::lock::Lock;
 
 /// A clock that ignores the time in a message.
 const DEAF: (&str, &str) = ("self.tick(message.time, ", "self.tick(0, ");

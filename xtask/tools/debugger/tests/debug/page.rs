@@ -124,9 +124,9 @@ fn a_page_opens_at_the_call_that_the_verdict_names_even_among_thousands() {
 #[test]
 #[ignore = "full tier: needs Chromium and axe-core"]
 fn async_code_has_its_stretches_and_plain_functions_their_calls() {
-    let context = xtask::Context::load().unwrap();
+    let context = course::Context::load().unwrap();
     for (id, mutant, css) in [("flaky_rpc", "no_retry", ".when"), ("consistent_hashing", "modulo_the_count", ".call")] {
-        let code = xtask::course::specimen::code(&context, id, Some(mutant)).unwrap();
+        let code = course::specimen::code(&context, id, Some(mutant)).unwrap();
         let browser = opened(&Planted::with("page-kinds", id, &code));
         browser.finds(css);
         browser.finds(".line.ran");

@@ -1,11 +1,11 @@
 //! Every correct program of the course compiles with probes, and a mutant of every exercise replays to its verdict.
 
+use author::prove::specimen::{self, Kind};
+use build::guest::{self, Guest};
+use build::programs::BuildLock;
+use course::Context;
 use debugger::copy::{Level, ProbedCopy};
-use xtask::Context;
-use xtask::author::prove::specimen::{self, Kind};
-use xtask::build::guest::{self, Guest};
-use xtask::build::programs::BuildLock;
-use xtask::system::meter::Meter;
+use system::meter::Meter;
 
 use crate::Planted;
 

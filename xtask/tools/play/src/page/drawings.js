@@ -1,4 +1,4 @@
-// The drawings that belong to one algorithm each. `Drawing` in `xtask::course::lesson_picture` says what they read.
+// The drawings that belong to one algorithm each. `Drawing` in `course::lesson_picture` says what they read.
 // The larger ones have a file of their own, and spacetime.js draws a `cut`.
 // `data-lane` and `data-about` say whom or what an element shows, so that an example can give it that colour.
 

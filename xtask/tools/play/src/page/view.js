@@ -1,4 +1,4 @@
-// What one example of the book shows. `xtask::course::lesson_view` says what a view is.
+// What one example of the book shows. `course::lesson_view` says what a view is.
 
 // How many readings of a clock count from its origin. Other numbers are far smaller or far greater.
 const CLOCK_SPAN_MS = 900_000;

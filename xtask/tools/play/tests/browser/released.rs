@@ -5,8 +5,8 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use system::interrupt::Guarded;
 use testkit::recorded;
-use xtask::system::interrupt::Guarded;
 
 use crate::work::{EXERCISE, Work};
 

@@ -5,14 +5,13 @@ use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use course::source::Source;
+use course::{Context, target};
 use report::CheckResult;
-use xtask::Context;
-use xtask::course::source::Source;
-use xtask::course::target;
-use xtask::supervise::grade;
-use xtask::system::interrupt::Guarded;
-use xtask::system::lock::Lock;
-use xtask::system::meter::Meter;
+use supervise::grade;
+use system::interrupt::Guarded;
+use system::lock::Lock;
+use system::meter::Meter;
 
 /// The exercise of all tests: it is quick to compile.
 pub const EXERCISE: &str = "lamport_clock";

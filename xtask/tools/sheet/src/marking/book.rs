@@ -8,7 +8,7 @@ use gradebook::{
     Entry, Exported, HandGrade, Platform, Worksheet, import_instructions, left_out, participant_id, plain,
 };
 use spreadsheet::headings::NamedColumns;
-use xtask::Failure;
+use system::Failure;
 
 use super::columns::read_table;
 use super::rows::Marking;

@@ -7,7 +7,7 @@ use gradebook::table::unescape_formula;
 use intake::{Limit, excerpt};
 use spreadsheet::Row;
 use spreadsheet::headings::{NamedColumns, folded};
-use xtask::Failure;
+use system::Failure;
 
 use super::doubt::is_dash;
 use crate::paper::{Label, Paper};

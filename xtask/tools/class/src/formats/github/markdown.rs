@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 
 use report::ExerciseStatus;
-use xtask::show::UNFINISHED;
+use show::UNFINISHED;
 
 use super::{points_of, reportable_items};
 use crate::formats::items::{Item, by_stage};

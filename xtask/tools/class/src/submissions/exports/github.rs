@@ -9,7 +9,8 @@
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 
-use xtask::Failure;
+use scores::{Scores, StudentRows};
+use system::Failure;
 
 use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
@@ -18,8 +19,6 @@ use crate::model::Platform;
 use crate::submissions::walk::Location;
 use crate::submissions::{short_list, shown};
 use crate::times;
-
-use scores::{Scores, StudentRows};
 
 mod head;
 mod scores;

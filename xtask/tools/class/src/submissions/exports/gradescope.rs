@@ -6,7 +6,8 @@ use std::ffi::OsStr;
 
 use chrono::{DateTime, SecondsFormat};
 use intake::{Limit, excerpt};
-use xtask::Failure;
+use system::Failure;
+use yaml::Node;
 
 use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
@@ -15,8 +16,6 @@ use crate::model::{Platform, Student};
 use crate::submissions::found::Found;
 use crate::submissions::walk::Location;
 use crate::submissions::{Refusal, shown};
-
-use yaml::Node;
 
 mod yaml;
 

@@ -8,17 +8,17 @@ use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use author::prove::specimen::{self, Kind};
+use build::programs::BuildLock;
+use build::{compile, guest};
+use course::Context;
 use debugger::marks::Mark;
 use proc_macro2::Span;
 use serde_json::Value;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
+use system::meter::Meter;
 use testkit::Ran;
-use xtask::Context;
-use xtask::author::prove::specimen::{self, Kind};
-use xtask::build::programs::BuildLock;
-use xtask::build::{compile, guest};
-use xtask::system::meter::Meter;
 
 use super::Program;
 

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::TimeDelta;
 use intake::Limit;
 use spreadsheet::Row;
-use xtask::Failure;
+use system::Failure;
 
 use crate::disk::Kind;
 use crate::doubt::Doubt;

@@ -1,8 +1,0 @@
-//! An author's commands.
-
-pub mod ci;
-mod journal;
-pub mod new;
-pub mod prove;
-pub mod stubs;
-mod workspace;

@@ -102,7 +102,7 @@ impl Stories {
             return vec![steps];
         }
         let stamp = Stamp { written_ms: now_ms(), source: &self.source };
-        let mut files = vec![(Stamp::ENDING, stamp.script()), steps];
+        let mut files = vec![(trail::STAMP_ENDING, stamp.script()), steps];
         if is_exported && report.steps.is_none() {
             files.push(("jsonl", export::json_lines(story.trace)));
             files.push(("shiviz.log", export::shiviz(story.trace)));

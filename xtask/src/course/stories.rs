@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use report::Summary;
+use report::trail::{self, STAMP_ENDING};
 
 use crate::Context;
 use crate::course::checkout;
@@ -19,11 +20,8 @@ use crate::course::progress::{self, FOLDER};
 use crate::course::source::{Source, Unit};
 use crate::system::files;
 
-/// The extension of the script from which an open page learns that it is out of date. See `render::page::stamp`.
-const STAMP: &str = "stamp.js";
-
 /// The extensions of a story's files, in the order in which they are written.
-const ENDINGS: [&str; 6] = [STAMP, report::trail::ENDING, "jsonl", "shiviz.log", "trace.json", "html"];
+const ENDINGS: [&str; 6] = [STAMP_ENDING, trail::ENDING, "jsonl", "shiviz.log", "trace.json", "html"];
 
 /// Where the stories of `source` are kept, if anywhere: in the folder that was asked for, or else with the learner's things.
 pub fn folder(context: &Context, source: &Source, asked: Option<&Path>) -> Option<PathBuf> {
@@ -60,7 +58,9 @@ pub fn remove_outdated(context: &Context, folder: &Path, id: &str, fingerprint: 
         names.extend(checks.filter(|name| folder.join(format!("{name}.html")).exists()));
     }
     for name in names {
-        if !fs::read_to_string(folder.join(format!("{name}.{STAMP}"))).is_ok_and(|stamp| stamp.ends_with(fingerprint)) {
+        if !fs::read_to_string(folder.join(format!("{name}.{STAMP_ENDING}")))
+            .is_ok_and(|stamp| stamp.ends_with(fingerprint))
+        {
             remove(&folder, &name);
         }
     }
@@ -104,7 +104,7 @@ fn names_in(folder: &Path) -> impl Iterator<Item = String> {
 
 /// The names of the stories in a folder. Only a stamp marks one, because a user may keep any other file there.
 fn stamped_in(folder: &Path) -> Vec<String> {
-    names_in(folder).filter_map(|file| Some(file.strip_suffix(STAMP)?.strip_suffix('.')?.to_owned())).collect()
+    names_in(folder).filter_map(|file| Some(file.strip_suffix(STAMP_ENDING)?.strip_suffix('.')?.to_owned())).collect()
 }
 
 fn remove(folder: &Path, name: &str) {

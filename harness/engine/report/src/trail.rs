@@ -11,6 +11,9 @@ use crate::Place;
 /// of probes only if the program is given `--trail`.
 pub const ENDING: &str = "steps.json";
 
+/// The extension of the script beside a page, from which the page learns that it is out of date.
+pub const STAMP_ENDING: &str = "stamp.js";
+
 /// What stands in a page in place of the learner's code.
 pub const CODE_SLOT: &str = r#"<script type="application/json" id="code">null</script>"#;
 

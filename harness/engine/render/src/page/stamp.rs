@@ -16,9 +16,6 @@ pub struct Stamp<'a> {
 }
 
 impl Stamp<'_> {
-    /// The extension of the script.
-    pub const ENDING: &'static str = "stamp.js";
-
     /// The page with this time.
     pub fn put_on(&self, page: &str) -> String {
         page.replacen(SLOT, &SLOT.replace("0000000000000", &self.written_ms.to_string()), 1)

@@ -184,51 +184,26 @@ impl Debug for Error {}
 
     #[test]
     fn a_listing_has_no_derives_function_bodies_or_private_methods() {
-        let source = "\
-#[derive(Clone)]
-#[non_exhaustive]
-pub struct Key {
-    pub hash: fn(u8) -> u8,
-}
-pub trait Lock {
-    fn take(&self);
-    fn idle(&self) {}
-    async fn renew(
-        &self,
-    ) -> bool {
-        if self.is_held() {
-            return true;
-        }
-        false
-    }
-    fn release(&self);
-}
-impl Key {
-    pub const fn one() -> u8 {
-        1
-    }
-    fn private() -> u8 {
-        2
-    }
-}
-";
-        let expected = "\
-#[non_exhaustive]
-pub struct Key {
-    pub hash: fn(u8) -> u8,
-}
-pub trait Lock {
-    fn take(&self);
-    fn idle(&self) {}
-    async fn renew(
-        &self,
-    ) -> bool { ... }
-    fn release(&self);
-}
-impl Key {
-    pub const fn one() -> u8 { ... }
-}";
-        assert_eq!(Vec::from_iter(items(source).iter().flat_map(Item::listing)).join("\n"), expected);
+        // Each part of the source, and what a listing has in its place.
+        let kept = |part| (part, Some(part));
+        let left_out = |part| (part, None);
+        let parts = [
+            left_out("#[derive(Clone)]"),
+            kept("#[non_exhaustive]"),
+            kept("pub struct Key {\n    pub hash: fn(u8) -> u8,\n}"),
+            kept("pub trait Lock {\n    fn take(&self);\n    fn idle(&self) {}"),
+            kept("    async fn renew(\n        &self,"),
+            ("    ) -> bool {", Some("    ) -> bool { ... }")),
+            left_out("        if self.is_held() {\n            return true;\n        }\n        false\n    }"),
+            kept("    fn release(&self);\n}"),
+            kept("impl Key {"),
+            ("    pub const fn one() -> u8 {\n        1\n    }", Some("    pub const fn one() -> u8 { ... }")),
+            left_out("    fn private() -> u8 {\n        2\n    }"),
+            kept("}"),
+        ];
+        let source = parts.map(|(source, _)| source).join("\n");
+        let expected = Vec::from_iter(parts.iter().filter_map(|(_, listed)| *listed)).join("\n");
+        assert_eq!(Vec::from_iter(items(&source).iter().flat_map(Item::listing)).join("\n"), expected);
     }
 
     #[test]

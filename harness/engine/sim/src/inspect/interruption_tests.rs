@@ -4,9 +4,8 @@ use std::cell::RefCell;
 
 use report::trail::{EffectKind, Side, Stop, Stretch};
 
-use super::tests::Keeping;
+use super::tests::{handles_only_requests, run_with_a_crash};
 use super::*;
-use crate::disk::Keep;
 use crate::*;
 
 thread_local! {
@@ -18,19 +17,11 @@ thread_local! {
 struct Looper;
 
 impl Process for Looper {
-    type Message = u64;
-    type Timer = ();
-    type Config = ();
-    type Input = u64;
-    type Output = u64;
+    handles_only_requests!();
 
     fn boot(_: &mut Context<'_, Self>) -> Self {
         Looper
     }
-
-    fn on_message(&mut self, _: NodeId, _: u64, _: &mut Context<'_, Self>) {}
-
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
 
     fn on_input(&mut self, _: u64, context: &mut Context<'_, Self>) {
         for round in 1..=3 {
@@ -48,15 +39,7 @@ impl Process for Looper {
 /// The trace of three nodes, the first of which crashes then, and what the terminal gets.
 fn crashed(when: When) -> (Trace, String) {
     trail::enable();
-    let run = || {
-        let host = Local::<Keeping, Looper>::new(vec![(); 3], |_| ());
-        let mut world = World::new(Setup { quiet: false, ..Setup::of(Seed::new(1), 3) }, Box::new(host));
-        let node = NodeId::new(0);
-        world.inject(Fault::Crash { node, when, back_after_ms: None, keep: Keep::Nothing });
-        world.input_at_ms(10, node, 0, None);
-        world.run_until_ms(50);
-        world.take_trace()
-    };
+    let run = || run_with_a_crash::<Looper>(3, false, when, &[0]);
     let trace = redirected(|piece| TERMINAL.with_borrow_mut(|all| all.push_str(piece)), || during(run));
     (trace, TERMINAL.take().replace("n1 at 10.0 ms: ", ""))
 }

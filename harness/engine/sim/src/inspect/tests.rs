@@ -14,6 +14,22 @@ use crate::describe::BoundedText;
 use crate::disk::{Keep, Write};
 use crate::*;
 
+/// The types and the empty handlers of a [`Process`] that takes numbers as requests, and ignores all else.
+macro_rules! handles_only_requests {
+    () => {
+        type Message = u64;
+        type Timer = ();
+        type Config = ();
+        type Input = u64;
+        type Output = u64;
+
+        fn on_message(&mut self, _: NodeId, _: u64, _: &mut Context<'_, Self>) {}
+
+        fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+    };
+}
+pub(super) use handles_only_requests;
+
 /// Writes the number of each request to its disk, broadcasts it, and then syncs. `T` lets a test vary its `Debug`.
 #[derive(Clone, Debug, Hash)]
 struct Keeper<T> {
@@ -21,7 +37,7 @@ struct Keeper<T> {
     other: T,
 }
 
-pub(super) struct Keeping;
+struct Keeping;
 
 impl Protocol for Keeping {
     type Config = ();
@@ -32,19 +48,11 @@ impl Protocol for Keeping {
 }
 
 impl<T: Clone + Default + std::hash::Hash + 'static> Process for Keeper<T> {
-    type Message = u64;
-    type Timer = ();
-    type Config = ();
-    type Input = u64;
-    type Output = u64;
+    handles_only_requests!();
 
     fn boot(_: &mut Context<'_, Self>) -> Self {
         Keeper { kept: Vec::new(), other: T::default() }
     }
-
-    fn on_message(&mut self, _: NodeId, _: u64, _: &mut Context<'_, Self>) {}
-
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
 
     fn on_input(&mut self, number: u64, context: &mut Context<'_, Self>) {
         print(Stream::Out, format_args!("asked for "), "");
@@ -59,12 +67,21 @@ impl<T: Clone + Default + std::hash::Hash + 'static> Process for Keeper<T> {
 
 /// n1 is asked for 7 at 10 ms, and for 8 at 20 ms; it crashes before it has synced that.
 fn run<T: Clone + Default + std::hash::Hash + 'static>(quiet: bool) -> Trace {
-    let host = Local::<Keeping, Keeper<T>>::new(vec![(); 2], |_| ());
-    let mut world = World::new(Setup { quiet, ..Setup::of(Seed::new(1), 2) }, Box::new(host));
+    run_with_a_crash::<Keeper<T>>(2, quiet, When::BeforeSync(2), &[7, 8])
+}
+
+/// n1 gets one of these requests every 10 ms, and crashes for good.
+pub(super) fn run_with_a_crash<P>(nodes: usize, quiet: bool, when: When, requests: &[u64]) -> Trace
+where
+    P: Process<Config = (), Input = u64, Output = u64>,
+{
+    let host = Local::<Keeping, P>::new(vec![(); nodes], |_| ());
+    let mut world = World::new(Setup { quiet, ..Setup::of(Seed::new(1), nodes) }, Box::new(host));
     let node = NodeId::new(0);
-    world.inject(Fault::Crash { node, when: When::BeforeSync(2), back_after_ms: None, keep: Keep::Nothing });
-    world.input_at_ms(10, node, 7, None);
-    world.input_at_ms(20, node, 8, None);
+    world.inject(Fault::Crash { node, when, back_after_ms: None, keep: Keep::Nothing });
+    for (at_ms, request) in (10..).step_by(10).zip(requests) {
+        world.input_at_ms(at_ms, node, *request, None);
+    }
     world.run_until_ms(50);
     world.take_trace()
 }

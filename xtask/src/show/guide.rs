@@ -45,6 +45,11 @@ pub(super) fn read_first(paint: Paint, before: &[Reading]) -> String {
     before.iter().map(line).collect()
 }
 
+/// The same readings as an aside, for the end of the line that names a lesson.
+pub(super) fn comes_first(before: &[Reading]) -> String {
+    before.iter().map(|reading| format!(" ({} comes first)", reading.target())).collect()
+}
+
 /// What to tell a learner who has solved an exercise that is a milestone, and an empty line; or else nothing.
 pub(super) fn milestone(context: &Context, exercise: &Exercise) -> String {
     if exercise.solved.is_empty() { String::new() } else { wrapped(context.paint, &exercise.solved, "") + "\n" }

@@ -206,16 +206,23 @@ pub(super) fn advice(
         return lesson_advice(context, chapter, exercise, view.map(|view| view.stage()), before, "");
     }
     let failure = check_to_explain(result);
-    let next = edit(context, exercise, "") + &guide::read_first(paint, before);
+    // A failure has a line for its replay too, so what to read first has to share the line of the lesson.
+    let (first, aside) = match failure {
+        Some(_) => (String::new(), guide::comes_first(before)),
+        None => (guide::read_first(paint, before), String::new()),
+    };
+    let lesson = match &view {
+        Some(view) => lesson(context, view),
+        None => format!("{} {}\n", paint.dim("lesson:"), guide::lesson(chapter, exercise, None)),
+    };
+    let next = format!("{}{first}{}{aside}\n", edit(context, exercise, ""), lesson.trim_end());
     let debug =
         failure.filter(|check| opens_in_debug(check)).map(|_| format!("`cargo xtask debug {}` or ", exercise.id));
     let help = format!("{}   {}`cargo xtask hint {}`\n", paint.dim("help:"), debug.unwrap_or_default(), exercise.id);
     match view {
-        Some(view) if view.has_a_task() && failure.is_none() => {
-            format!("{next}{}{}\n", lesson(context, &view), view.status())
-        }
-        Some(view) => format!("{next}{}{help}{}\n", lesson(context, &view), view.status()),
-        None => format!("{next}{} {}\n{help}", paint.dim("lesson:"), guide::lesson(chapter, exercise, None)),
+        Some(view) if view.has_a_task() && failure.is_none() => format!("{next}{}\n", view.status()),
+        Some(view) => format!("{next}{help}{}\n", view.status()),
+        None => next + &help,
     }
 }
 

@@ -165,7 +165,8 @@ fn an_exercise_that_was_given_up_does_not_pull_anybody_out_of_the_next_chapter()
     let mut learner = Learner::new();
     learner.writes("rpc", CheckStatus::Violated).is_led_to("rpc", &[]);
     let told = learner.writes("lamport", CheckStatus::Violated).is_led_to("lamport", &[]);
-    assert!(told.contains("ch02/in_brief"), "it was entered with an edit:\n{told}");
+    let lesson = "lesson: cargo xtask lesson ch02#lamport (ch02/in_brief comes first)\n";
+    assert!(told.contains(lesson) && !told.contains("first: "), "it was entered with an edit:\n{told}");
     learner.solves("lamport").is_led_to("vector", &[]);
 }
 

@@ -235,12 +235,7 @@ impl Stepper {
 
 /// The rows of a text. Those that continue a line are indented.
 fn rows_of(text: &str, width: usize, indent: usize) -> Vec<String> {
-    let folded = |line: &str| {
-        let fits = columns(&without_ansi(line)) <= width;
-        let rows = fold::between_words(line, if fits { width } else { width.saturating_sub(indent) });
-        rows.into_iter().enumerate().map(move |(nth, row)| " ".repeat(if nth == 0 { 0 } else { indent }) + &row)
-    };
-    text.lines().flat_map(folded).collect()
+    text.lines().flat_map(|line| fold::hanging(line, width, indent)).collect()
 }
 
 /// Changes stand together, and so do effects. That leaves a small terminal room for the code.

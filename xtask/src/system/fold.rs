@@ -3,14 +3,22 @@
 use super::printed::without_ansi;
 use super::wrap::columns;
 
+/// A row has room for this many columns of text, however narrow the terminal is.
+const MIN_COLUMNS: usize = 10;
+
 /// A line in pieces that fit `width` columns. A word is broken only if no line has room for it: it may be a name to type.
 pub fn between_words(line: &str, width: usize) -> Vec<String> {
-    break_up(line, width, true)
+    hanging(line, width, 0)
+}
+
+/// The same, with an indent before all pieces but the first.
+pub fn hanging(line: &str, width: usize, indent: usize) -> Vec<String> {
+    break_up(line, width, indent, true)
 }
 
 /// A line in the pieces that a terminal of `width` columns makes of it.
 pub fn at_the_edge(line: &str, width: usize) -> Vec<String> {
-    break_up(line, width, false)
+    break_up(line, width, 0, false)
 }
 
 /// A command in pieces that a terminal shows as rows, and copies as one line. Spaces fill each row, so that the terminal
@@ -29,8 +37,9 @@ pub fn for_copying(line: &str, width: usize) -> Vec<String> {
 }
 
 /// Breaks a line into pieces of at most `width` columns: between words, or else exactly at the edge.
-fn break_up(line: &str, width: usize, keeps_words: bool) -> Vec<String> {
-    let width = width.max(10);
+fn break_up(line: &str, width: usize, indent: usize, keeps_words: bool) -> Vec<String> {
+    let width = width.max(MIN_COLUMNS);
+    let indent = indent.min(width - MIN_COLUMNS);
     let mut pieces = vec![String::new()];
     let mut colours = String::new();
     let mut used = 0;
@@ -57,12 +66,12 @@ fn break_up(line: &str, width: usize, keeps_words: bool) -> Vec<String> {
         };
         let word = if keeps_words && is_after_space { word_columns(first, rest) } else { 0 };
         is_after_space = first == ' ';
-        if used + columns(&text) > width || (used + word > width && word <= width) {
+        if used + columns(&text) > width || (used + word > width && indent + word <= width) {
             if !colours.is_empty() {
                 last(&mut pieces).push_str("\u{1b}[0m");
             }
-            pieces.push(colours.clone());
-            used = 0;
+            pieces.push(" ".repeat(indent) + &colours);
+            used = indent;
             if keeps_words && first == ' ' {
                 continue;
             }
@@ -122,6 +131,12 @@ mod tests {
     fn a_name_that_fits_in_a_line_is_not_broken() {
         assert_eq!(between_words("type cargo hint flaky_rpc", 20), ["type cargo hint ", "flaky_rpc"]);
         assert_eq!(between_words("type \u{1b}[1mabcde\u{1b}[0m", 10), ["type \u{1b}[1mabcde\u{1b}[0m"]);
+    }
+
+    #[test]
+    fn only_the_rows_after_the_first_lose_room_to_an_indent() {
+        let rows = hanging("38 │ tags.insert(key, number, and_so_on);", 22, 8);
+        assert_eq!(rows, ["38 │ tags.insert(key, ", "        number, ", "        and_so_on);"]);
     }
 
     #[test]

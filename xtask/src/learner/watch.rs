@@ -38,7 +38,7 @@ use crate::{Context, Exit, Failure};
 use background::Background;
 use debugger::Debugger;
 use first_look::FirstLook;
-use model::{Action, Event, Key, Model, Scope, Scroll, View};
+use model::{Action, Event, Model, Scope, Scroll, View};
 use question::Asking;
 use reader::Reader;
 use result::Shown;
@@ -153,7 +153,9 @@ fn model(context: &Context, route: &Route<'_>, named: Option<&str>) -> Result<Mo
     };
     let first = first.ok_or_else(|| Failure::new("This course has no exercises yet, so there is nothing to watch."))?;
     let index = all().position(|it| it.id == first.id).expect("an exercise of the course is in its list");
-    Ok(Model::new(exercises, index, named.is_some() || route.followed().is_some()))
+    let mut model = Model::new(exercises, index, named.is_some() || route.followed().is_some());
+    model.offer_browser(steps::has_a_browser());
+    Ok(model)
 }
 
 fn saves(context: &Context) -> Saves {
@@ -249,8 +251,6 @@ impl Watch<'_> {
                 }
                 Err(RecvTimeoutError::Timeout) => continue,
             };
-            let lacks_browser = self.model.behind() == Some(View::Steps) && !steps::has_a_browser();
-            let event = if event == Event::Key(Key::Debug) && lacks_browser { Event::Key(Key::Open) } else { event };
             let actions = self.model.handle(event, now_ms());
             if self.act(actions)? {
                 return Ok(());

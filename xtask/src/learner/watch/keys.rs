@@ -11,7 +11,7 @@ impl Watch<'_> {
         let lesson = Some((LESSON_KEY, "lesson"));
         let hint = Some(("h", "hint"));
         let open = self.model.behind().map(|view| ("enter", if view == View::Steps { "steps" } else { "details" }));
-        let debug = (self.model.behind() == Some(View::Steps) && steps::has_a_browser()).then_some(("d", "browser"));
+        let debug = self.model.can_open_page().then_some(("d", "browser"));
         let list = Some(("l", "list"));
         let rare = [("c", "check"), ("a", "run all"), ("r", "reset")].map(Some);
         let keys = match self.model.view() {

@@ -33,6 +33,7 @@ pub struct Model {
     has_text_below: bool,
     /// What [`Key::Open`] shows of the last result.
     behind: Option<View>,
+    has_browser: bool,
     current: usize,
     view: View,
     run: Option<Run>,
@@ -64,6 +65,7 @@ impl Model {
             choices: 0,
             has_text_below: false,
             behind: None,
+            has_browser: false,
             current,
             view,
             run,
@@ -110,6 +112,16 @@ impl Model {
     /// What [`Key::Open`] shows of the result that is on the screen.
     pub fn behind(&self) -> Option<View> {
         if self.running().is_none() { self.behind } else { None }
+    }
+
+    /// Says whether a page that is opened would appear in front of the learner.
+    pub(crate) fn offer_browser(&mut self, has_browser: bool) {
+        self.has_browser = has_browser;
+    }
+
+    /// Whether [`Key::Debug`] opens a page. Without a browser it opens the steps.
+    pub(crate) fn can_open_page(&self) -> bool {
+        self.has_browser && self.behind() == Some(View::Steps)
     }
 
     /// Whether there is a next exercise. At the end of a syllabus there is none.
@@ -221,7 +233,11 @@ impl Model {
                 self.opening = false;
                 self.go_to(self.next_index())
             }
-            Key::Debug => vec![Action::Debug, Action::Draw],
+            Key::Debug if self.can_open_page() => vec![Action::Debug, Action::Draw],
+            Key::Debug => match (self.view, self.behind()) {
+                (View::Result | View::Hint, Some(View::Steps)) => self.turn_to(View::Steps),
+                _ => Vec::new(),
+            },
             Key::Hint => {
                 self.view = View::Hint;
                 vec![Action::Hint, Action::Draw]

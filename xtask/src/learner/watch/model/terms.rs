@@ -26,7 +26,7 @@ pub enum Key {
     Check,
     /// One more hint.
     Hint,
-    /// Open the failure in a browser.
+    /// Open the failure in a browser, or its steps if there is none.
     Debug,
     /// Open or close what lies behind the result: the steps of a failure, or the details of a pass. In the list, go to
     /// the selected exercise.

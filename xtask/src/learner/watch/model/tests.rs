@@ -44,6 +44,18 @@ fn at_the_end_of_a_syllabus_there_is_no_next_exercise() {
 }
 
 #[test]
+fn without_a_browser_the_key_for_the_page_opens_the_steps_and_does_nothing_else() {
+    let mut model = idle();
+    model.offer_behind(Some(View::Steps));
+    assert_eq!(press(&mut model, Key::Debug), [Turn, Draw]);
+    assert_eq!((press(&mut model, Key::Debug), model.view()), (vec![], View::Steps));
+    press(&mut model, Key::List);
+    assert_eq!((press(&mut model, Key::Debug), model.view()), (vec![], View::List));
+    model.offer_browser(true);
+    assert_eq!(press(&mut model, Key::Debug), [Debug, Draw]);
+}
+
+#[test]
 fn the_signs_of_one_save_start_one_run() {
     let mut model = idle();
     for at_ms in [1000, 1010, 1025] {

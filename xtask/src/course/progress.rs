@@ -185,8 +185,7 @@ impl Progress {
         entry.promises.insert(check.name.clone(), Verdict::of(check, source));
     }
 
-    /// Records that the learner has seen the story with this token, so that `debug` needs no check to find it.
-    pub fn set_shown(&mut self, exercise: &str, token: &str) {
+    fn set_shown(&mut self, ShownFailure { exercise, token }: ShownFailure<'_>) {
         for verdict in self.exercises.get_mut(exercise).into_iter().flat_map(|entry| entry.promises.values_mut()) {
             verdict.is_shown = verdict.replay.as_deref() == Some(token);
         }
@@ -287,13 +286,30 @@ pub struct Standing {
     pub ungraded: Vec<Ungraded>,
 }
 
-/// Records the results of a run. Also returns a message for the learner, if there is one.
-pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary) -> (Standing, Vec<String>) {
+/// The failure of an exercise whose story a person is shown. `debug` then opens the same one, and needs no check for that.
+#[derive(Clone, Copy, Debug)]
+pub struct ShownFailure<'a> {
+    /// The id of the exercise.
+    pub exercise: &'a str,
+    /// The token of the failure.
+    pub token: &'a str,
+}
+
+/// Records the results of a run, and which of its failures are shown. Also returns a message for the learner, if there is
+/// one.
+pub fn record(
+    root: &Path,
+    course: &Course,
+    before: &Sources,
+    summary: &Summary,
+    shown: &[ShownFailure<'_>],
+) -> (Standing, Vec<String>) {
     let sources = Sources::now(root, course);
     let mut earlier = Progress::default();
     let (now, notes) = update(root, |progress| {
         earlier = progress.clone();
         progress.take(course, before, &sources, summary, files::now_s());
+        shown.iter().for_each(|failure| progress.set_shown(*failure));
     });
     let score = Score::of(course, &now, &sources);
     (Standing { earlier, now, score, sources, ungraded: Vec::new() }, notes)

@@ -78,11 +78,9 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let standing = (request.source == Source::Exercises).then(|| {
         let limited = followed.as_ref().map(|followed| followed.for_record(&request.selection, &summary, &earlier));
         let recorded = limited.unwrap_or_else(|| summary.clone()).only_judged();
-        let (standing, notes) = progress::record(&context.root, &context.course, &before, &recorded);
+        let shown = if args.json { Vec::new() } else { show::failures_to_explain(&summary) };
+        let (standing, notes) = progress::record(&context.root, &context.course, &before, &recorded, &shown);
         notes.iter().for_each(|note| meter.note(note));
-        if !args.json {
-            record_shown_failures(context, &summary);
-        }
         Standing { ungraded, ..standing }
     });
     let on_a_syllabus = followed.as_ref().zip(standing.as_ref());
@@ -107,15 +105,6 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
         ));
     }
     Ok(Exit::passed(all_pass(context, &targets, &request.source, &summary)))
-}
-
-/// Records which failure a person is shown of each exercise. `debug` then opens the same one.
-pub(super) fn record_shown_failures(context: &Context, summary: &Summary) {
-    for exercise in summary.exercises() {
-        if let Some(token) = show::check_to_explain(exercise).and_then(|check| check.replay.as_ref()) {
-            progress::update(&context.root, |progress| progress.set_shown(&exercise.id, token));
-        }
-    }
 }
 
 fn load_progress(context: &Context, meter: &Meter) -> Progress {

@@ -315,7 +315,7 @@ mod tests {
         scratch.write("exercises/ch01-one/src/first.rs", "mine");
         let mut summary = summary("first", &BOTH);
         summary.chapters[0].exercises[0].points = Points { earned: 3, possible: 3 };
-        assert!(record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary).1.is_empty());
+        assert!(record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary, &[]).1.is_empty());
         scratch
     }
 
@@ -398,7 +398,7 @@ mod tests {
         let scratch = Scratch::new("list-todo");
         scratch.write("exercises/ch01-one/src/first.rs", "fn f() { 1 }\nfn join() { todo!() }\n");
         let failed = summary("first", &[("p", CheckStatus::NotImplemented), ("q", CheckStatus::NotImplemented)]);
-        assert!(record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &failed).1.is_empty());
+        assert!(record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &failed, &[]).1.is_empty());
         let listed = listed(&scratch, None);
         assert!(listed.contains("failed, 1 todo!() left"), "{listed}");
     }

@@ -246,7 +246,7 @@ mod tests {
         let (scratch, context) = context("solution-opens");
         assert!(reason(&context).expect("nothing was checked").contains("does not pass yet"));
         let sources = Sources::now(&scratch.0, &context.course);
-        assert!(record(&scratch.0, &context.course, &sources, &summary("first", &BOTH)).1.is_empty());
+        assert!(record(&scratch.0, &context.course, &sources, &summary("first", &BOTH), &[]).1.is_empty());
         assert_eq!(reason(&context), None);
         scratch.write("exercises/ch01-one/src/first.rs", "fn g() {}");
         assert!(reason(&context).expect("it was changed").contains("changed it since"));

@@ -26,7 +26,7 @@ use crate::course::source::Source;
 use crate::course::syllabus::{Followed, Guide};
 use crate::course::{Chapter, Exercise, checkout, lookup, stories, target};
 use crate::learner::habits;
-use crate::learner::{check, hint, list, reset};
+use crate::learner::{hint, list, reset};
 use crate::show;
 use crate::show::guide::Pointer;
 use crate::supervise::grade::{self, Request};
@@ -388,8 +388,9 @@ impl Watch<'_> {
 
     fn record(&mut self, summary: &Summary) -> Standing {
         let summary = self.for_record(summary).only_judged();
-        let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, &summary);
-        check::record_shown_failures(&self.context, &summary);
+        let shown = show::failures_to_explain(&summary);
+        let (standing, notes) =
+            progress::record(&self.context.root, &self.context.course, &self.sources, &summary, &shown);
         self.progress = standing.now.clone();
         self.recorded_sources = standing.sources.clone();
         self.leave_first_stage();

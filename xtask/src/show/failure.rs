@@ -1,11 +1,12 @@
 //! Which failure of an exercise is reported, and its [`Story`] with the lines around it.
 
-use report::{CheckResult, CheckStatus, ExerciseResult};
+use report::{CheckResult, CheckStatus, ExerciseResult, Summary};
 
 use super::layout::labelled;
 use super::notes::{asides, cause_notes, causes};
 use super::story::{self, Story};
 use super::{Body, guide};
+use crate::course::progress::ShownFailure;
 use crate::course::stage::Subject;
 use crate::{Context, Paint};
 
@@ -68,6 +69,12 @@ pub fn check_to_explain(exercise: &ExerciseResult) -> Option<&CheckResult> {
     let is_its_own =
         |check: &&CheckResult| shortest.is_some_and(|it| [&check.name, check.promise()] == [it.promise(); 2]);
     open().filter(|check| check.status == CheckStatus::Violated).find(is_its_own).or(shortest).or_else(|| open().next())
+}
+
+/// For each exercise, [the failure that is explained](check_to_explain), if it can be replayed.
+pub(crate) fn failures_to_explain(summary: &Summary) -> Vec<ShownFailure<'_>> {
+    let tokens = summary.exercises().filter_map(|it| Some((&it.id, check_to_explain(it)?.replay.as_ref()?)));
+    tokens.map(|(exercise, token)| ShownFailure { exercise, token }).collect()
 }
 
 /// A `todo!()` is no failure.

@@ -40,6 +40,7 @@ mod verdict;
 pub mod viewport;
 
 pub use exercise::{at_a_glance, details};
+pub(crate) use failure::failures_to_explain;
 pub use failure::{check_to_explain, story};
 pub use layout::note;
 pub(crate) use next::edit;

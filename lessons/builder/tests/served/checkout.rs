@@ -148,7 +148,8 @@ impl SmallCourse {
             notes: Vec::new(),
         };
         let chapter = ChapterResult { id: text(), title: text(), passed: false, exercises: vec![result] };
-        let (_, notes) = progress::record(root, &course, &Sources::now(root, &course), &Summary::new(vec![chapter], 2));
+        let (_, notes) =
+            progress::record(root, &course, &Sources::now(root, &course), &Summary::new(vec![chapter], 2), &[]);
         assert_eq!(notes, Vec::<String>::new());
     }
 

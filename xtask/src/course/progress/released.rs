@@ -74,7 +74,7 @@ mod tests {
             Score::of(&course(), &progress, &Sources::now(&scratch.0, &course())).exercise_passes("first")
         };
         let stored = Sources([("first".to_owned(), digest(&folder, &[folder.join("first.rs")], ""))].into());
-        record(&scratch.0, &course(), &stored, &summary("first", &BOTH));
+        record(&scratch.0, &course(), &stored, &summary("first", &BOTH), &[]);
         assert!(passes());
         scratch.write("exercises/ch01-one/src/util.rs", "// Two.");
         assert!(!passes());
@@ -94,7 +94,7 @@ mod tests {
             write(name);
         }
         let stored = Sources([("first".to_owned(), digest(&folder, &checked.map(|it| folder.join(it)), ""))].into());
-        record(&scratch.0, &course(), &stored, &summary("first", &BOTH));
+        record(&scratch.0, &course(), &stored, &summary("first", &BOTH), &[]);
         write("first/.part.rs.swp");
         assert!(passes());
         fs::remove_file(folder.join("first/.DS_Store")).unwrap();

@@ -84,7 +84,7 @@ mod tests {
     use crate::course::progress::tests::{BOTH, course, summary};
 
     fn after_check(scratch: &Scratch, id: &str, checks: &[(&str, CheckStatus)]) -> Score {
-        record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary(id, checks)).0.score
+        record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary(id, checks), &[]).0.score
     }
 
     /// A chapter of two exercises, each of which has passed in a run of its own.

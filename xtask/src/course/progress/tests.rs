@@ -105,7 +105,7 @@ pub(crate) const BOTH: [(&str, CheckStatus); 2] = [("p", CheckStatus::Holds), ("
 fn results_survive_from_one_run_to_the_next() {
     let scratch = Scratch::new("progress-survives");
     let sources = Sources::now(&scratch.0, &course());
-    assert!(record(&scratch.0, &course(), &sources, &summary("first", &BOTH)).1.is_empty());
+    assert!(record(&scratch.0, &course(), &sources, &summary("first", &BOTH), &[]).1.is_empty());
     let (progress, note) = Progress::load(&scratch.0);
     assert_eq!(note, None);
     assert_eq!(progress.status("first"), ExerciseStatus::Passed);
@@ -260,7 +260,7 @@ fn an_unreadable_file_is_put_aside_and_told_once() {
     std::os::unix::fs::symlink("progress.json", path_in(&scratch.0)).unwrap();
     let note = Progress::load(&scratch.0).1.expect("the learner is told");
     assert!(note.contains("can't be read") && note.contains("It is now"), "{note}");
-    assert_eq!(record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH)).1, [""; 0]);
+    assert_eq!(record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH), &[]).1, [""; 0]);
     let links = fs::read_dir(scratch.0.join(FOLDER)).unwrap().filter(|it| it.as_ref().unwrap().path().is_symlink());
     assert_eq!((links.count(), Progress::load(&scratch.0).0.passed("first")), (1, true));
 }
@@ -270,7 +270,7 @@ fn an_unreadable_file_is_put_aside_and_told_once() {
 fn what_can_be_neither_read_nor_put_aside_is_left_alone() {
     let scratch = Scratch::new("progress-immovable");
     scratch.write(".faultlines/progress.json/inside", "mine");
-    let (_, warnings) = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH));
+    let (_, warnings) = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH), &[]);
     assert!(matches!(&warnings[..], [only] if only.contains("no progress is saved")), "{warnings:?}");
     assert!(path_in(&scratch.0).join("inside").exists());
 }
@@ -279,7 +279,7 @@ fn what_can_be_neither_read_nor_put_aside_is_left_alone() {
 fn a_folder_that_cannot_be_written_is_a_warning() {
     let scratch = Scratch::new("progress-read-only");
     scratch.write(".faultlines", "a file where the folder should be");
-    let (_, warnings) = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH));
+    let (_, warnings) = record(&scratch.0, &course(), &Sources::default(), &summary("first", &BOTH), &[]);
     assert!(warnings.iter().any(|warning| warning.starts_with("progress is not kept")), "{warnings:?}");
 }
 

@@ -139,7 +139,7 @@ impl Learner {
         };
         let summary = Summary::new(selection.chapters.iter().map(chapter).collect(), CHAPTERS.len());
         let recorded = followed.as_ref().map_or(summary.clone(), |it| it.for_record(&selection, &summary, &earlier));
-        let (standing, _) = progress::record(root, course, &Sources::now(root, course), &recorded);
+        let (standing, _) = progress::record(root, course, &Sources::now(root, course), &recorded, &[]);
         let request = Request { stops: true, ..Request::new(selection, Source::Exercises) };
         match &followed {
             Some(followed) => show::summary_on_a_syllabus(&self.context, &request, &summary, &standing, followed),

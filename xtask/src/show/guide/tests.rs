@@ -82,7 +82,7 @@ impl Learner {
             ChapterResult { id: part.chapter.id.clone(), title: String::new(), passed: false, exercises }
         };
         let summary = Summary::new(selection.chapters.iter().map(chapter).collect(), 3);
-        let (standing, _) = progress::record(root, course, &Sources::now(root, course), &summary);
+        let (standing, _) = progress::record(root, course, &Sources::now(root, course), &summary, &[]);
         let request = Request { stops: true, ..Request::new(selection, Source::Exercises) };
         match Followed::load(&self.context).unwrap() {
             Some(followed) => show::summary_on_a_syllabus(&self.context, &request, &summary, &standing, &followed),

@@ -24,7 +24,8 @@ pub(crate) struct Step<'a> {
     pub runs_code: bool,
     /// Whether a crash in it loses writes.
     pub loses_writes: bool,
-    /// The `Debug` texts of the node's state before and after, if both are recorded.
+    /// The `Debug` texts of the node's state before and after, if both are recorded. Of a handler that a crash
+    /// interrupts, it is not known what it has changed until then.
     pub states: Option<(&'a str, &'a str)>,
     pub effects: Vec<Effect<'a>>,
     pub prints: Vec<&'a str>,
@@ -293,6 +294,9 @@ impl<'a> Reader<'a> {
 
     fn read(&mut self, id: EventId, event: &'a Event) {
         let running = self.running(event).filter(|_| self.remark != Some(id));
+        if let (Kind::Life { state: Life::Down, .. }, Some(step)) = (&event.kind, running) {
+            self.take_back_state(step);
+        }
         match (&event.kind, running) {
             (Kind::Send { message, to, label }, _) => self.read_send(id, event, (*message, *to, label), running),
             (Kind::Receive { message }, _) => self.read_arrival(id, event, *message, running),
@@ -315,6 +319,18 @@ impl<'a> Reader<'a> {
             (Kind::Note { text, tone } | Kind::World { text, tone }, _) => {
                 self.begin_with(id, event, Cause::Note(*tone, text));
             }
+        }
+    }
+
+    /// The state that is recorded is that after the whole handler. If a crash interrupts this step, its node never has
+    /// that state, so a restart is compared with the state before the step.
+    fn take_back_state(&mut self, index: usize) {
+        let step = &mut self.run.steps[index];
+        let interrupted = &self.run.trace.inspection.interrupted;
+        if self.interruptions.contains(&(step.lane, step.at_us))
+            || interrupted.iter().any(|it| step.handlers.contains(&it.change))
+        {
+            self.nodes.entry(step.lane).or_default().state = step.states.take().map(|(before, _)| before);
         }
     }
 

@@ -206,10 +206,7 @@ impl<'a> Run<'a> {
             if is_short { step.row.map(|row| row as u64) } else { recorded.at_ms.or(Some(step.number as u64)) };
         recorded.title = step.title(trace);
         recorded.sender = step.cause.other.map(|(number, _)| number);
-        // The state that is recorded is that after the whole handler, which a crash has kept the node from reaching.
-        let is_interrupted = trace.inspection.interrupted.iter().any(|it| step.handlers.contains(&it.change));
         if has_changes
-            && !is_interrupted
             && let Some((before, after)) = self.handlers.as_ref().and_then(|run| run.steps[step.number - 1].states)
         {
             recorded.outcomes.extend(changes("", before, after).into_iter().map(Outcome::Change));

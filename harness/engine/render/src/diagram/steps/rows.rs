@@ -190,6 +190,10 @@ impl<'a> Sheet<'a> {
             Effect::SetTimer { .. } | Effect::CancelTimer(_) => false,
             Effect::OwnMessage(_) | Effect::Output { .. } | Effect::Crash(_) => true,
         };
+        // The changes of a row end with the state after its last step, which a crash leaves unknown.
+        if self.run.steps[next].life() == Some(Life::Down) {
+            return false;
+        }
         let is_next_at_its_node = self.run.steps[index + 1..next].iter().all(|step| step.lane != last.lane);
         let is_alike = match (last.cause, self.run.steps[next].cause) {
             // Different timers share a row only if the first have changed nothing.

@@ -1,7 +1,8 @@
 //! Tests of the steps of a missed deadline, with a toy election that never ends.
 
 use serde::{Deserialize, Serialize};
-use sim::{Context, EventId, Fault, Kind, Lane, Local, NodeId, Process, Protocol, Seed, Setup, Trace, World};
+use sim::disk::Keep;
+use sim::{Context, EventId, Fault, Kind, Lane, Local, NodeId, Process, Protocol, Seed, Setup, Trace, When, World};
 
 use super::loops::start_of_series;
 use super::*;
@@ -68,12 +69,16 @@ impl Process for Candidate {
     }
 }
 
+fn world(nodes: usize) -> World<Candidate> {
+    let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), nodes) };
+    World::new(setup, Box::new(Local::<Candidate, Candidate>::new(vec![(); nodes], |_| ())))
+}
+
 /// Three nodes for 2,050 ms. This node is told to stop at 650 ms.
 fn run(stopped: usize) -> (Trace, EventId) {
     sim::show_memory_of!(Candidate);
     let mut trace = sim::inspect::during(|| {
-        let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), 3) };
-        let mut world = World::new(setup, Box::new(Local::<Candidate, Candidate>::new(vec![(); 3], |_| ())));
+        let mut world = world(3);
         world.input_at_ms(650, NodeId::new(stopped), 7, None);
         world.run_until_ms(2_050);
         world.take_trace()
@@ -116,8 +121,7 @@ fn a_silent_node_has_its_last_change_and_all_its_fields_but_the_others_have_no_s
 fn a_delayed_message_is_shown_if_it_was_the_last_to_change_the_sender_of_the_marked_one() {
     sim::show_memory_of!(Candidate);
     let trace = sim::inspect::during(|| {
-        let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), 2) };
-        let mut world = World::new(setup, Box::new(Local::<Candidate, Candidate>::new(vec![(); 2], |_| ())));
+        let mut world = world(2);
         world.inject(Fault::Delay { from: NodeId::new(0), to: NodeId::new(1), nth: 3, by_ms: 1_650 });
         world.run_until_ms(2_050);
         world.take_trace()
@@ -125,6 +129,35 @@ fn a_delayed_message_is_shown_if_it_was_the_last_to_change_the_sender_of_the_mar
     let last_vote = trace.events.iter().rposition(|event| matches!(event.kind, Kind::Receive { .. })).unwrap();
     let drawn = TimedSteps::of(&trace, Some(EventId(last_vote as u32))).excerpt(78).text.to_plain();
     assert!(drawn.contains("n2 gets Ask { term: 3 }") && drawn.contains("term: 19 → 3"), "{drawn}");
+}
+
+/// The steps up to the restart of n1, which crashes before it asks for the votes of this term, and those from there on.
+fn around_a_restart(term: u32) -> [String; 2] {
+    sim::show_memory_of!(Candidate);
+    let trace = sim::inspect::during(|| {
+        let mut world = world(2);
+        let node = NodeId::new(0);
+        world.inject(Fault::Crash { node, when: When::BeforeSend(term), back_after_ms: Some(10), keep: Keep::Nothing });
+        world.run_until_ms(u64::from(term) * 100 + 50);
+        world.take_trace()
+    });
+    let drawn = TimedSteps::of(&trace, Some(EventId(trace.len() - 1))).whole(200).to_plain();
+    let (before, after) = drawn.split_once("restarts").expect(&drawn);
+    assert!(before.contains("in the middle of this handler"), "{drawn}");
+    [before, after].map(str::to_owned)
+}
+
+#[test]
+fn a_state_that_a_crash_has_prevented_is_shown_neither_in_its_handler_nor_at_the_restart() {
+    let [before, restart] = around_a_restart(3);
+    assert!(before.contains("term: 1 → 2") && !before.contains("term: 2 → 3"), "{before}");
+    assert!(restart.contains("term: 2 → 0"), "{restart}");
+}
+
+#[test]
+fn a_restart_after_an_interrupted_handler_is_not_said_to_change_nothing() {
+    let [_, restart] = around_a_restart(1);
+    assert!(restart.contains("sends nothing") && !restart.contains("no change") && !restart.contains('→'), "{restart}");
 }
 
 #[test]

@@ -264,11 +264,18 @@ impl Sheet<'_> {
         let writes = Writes::among(&step.effects).filter(|_| self.shows_writes(index));
         changes.extend(writes.iter().flat_map(Writes::clauses));
         let is_known = step.states.is_some_and(|(before, after)| before == after && !is_cut(after));
-        if changes.is_empty() && is_known && !self.has_panicked(index) {
+        if changes.is_empty() && is_known && !self.has_panicked(index) && !self.follows_an_interruption(index) {
             changes.push("no change".to_owned());
         }
         clauses.extend(changes);
         clauses.into_iter().map(|clause| (Style::Dim, clause)).collect()
+    }
+
+    /// Whether a crash has interrupted the node's previous handler. Its restart may then undo changes that are not known.
+    fn follows_an_interruption(&self, index: usize) -> bool {
+        let lane = self.run.steps[index].lane;
+        let previous = self.run.steps[..index].iter().rfind(|step| step.lane == lane && step.runs_code);
+        previous.is_some_and(|step| step.life() == Some(Life::Down))
     }
 
     fn has_panicked(&self, index: usize) -> bool {

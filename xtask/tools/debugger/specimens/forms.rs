@@ -148,7 +148,7 @@ pub async fn awaits() -> u32 {                                           //= +--
 pub async fn awaits_in_a_loop() {                                        //= +--
     for round in 0..2 {                                                  //= ++?
         let _ = round;                                                   //= ++-
-        after(1, ())                                                     //= ++-
+        after(1, ())                                                     //= ++?
             .await;                                                      //= +++
     }                                                                    //= ?++
 }                                                                        //= ???

@@ -37,6 +37,14 @@ pub fn event_in_a_statement() -> u32 {                                   //= +-
     pair.1                                                               //= -+
 }                                                                        //= -+
 
+pub async fn event_before_an_await() -> u32 {                            //= +-
+    let polls = 0;                                                       //= +-
+    after(                                                               //= +?
+        polls,                                                           //= +?
+        (end_step(), u32::pow(2, 2)).1,                                  //= +?
+    ).await                                                              //= ?+
+}                                                                        //= -+
+
 pub async fn selects(polls: u32) -> Option<u32> {                        //= +-+-
     let reply = select! {                                                //= ++++
         reply = after(polls, 7) => reply + 1,                            //= ?+?-

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use report::trail::{CallSite, EffectKind, Hit, RecordedStep, Stop, Stretch};
+use report::trail::{CallSite, EffectKind, Hit, RecordedStep, Recording, Stop, Stretch};
 use serde::Serialize;
 
 use crate::copy::ProbedCopy;
@@ -123,17 +123,25 @@ pub struct Lister<'a> {
     lines: Vec<Vec<&'a str>>,
     /// For each function, what tells which of its lines ran.
     markers: Vec<Marker>,
+    /// The stretches of async code by their virtual time, each with the number of its step.
+    instants: BTreeMap<u64, Vec<(usize, &'a Stretch)>>,
     /// The files by the names that the compiler has for their copies.
     files: BTreeMap<String, Option<usize>>,
 }
 
 impl<'a> Lister<'a> {
-    /// For the probes of this map.
-    pub fn new(copy: &'a ProbedCopy, map: &'a Map) -> Self {
+    /// For the steps of this recording, which has the probes of this map.
+    pub fn new(copy: &'a ProbedCopy, map: &'a Map, recording: &'a Recording) -> Self {
         let lines = Vec::from_iter(copy.files.iter().map(|file| Vec::from_iter(file.text.lines())));
         let marker = |index| Marker::new(map, index, &lines[map.functions[index].file]);
         let markers = (0..map.functions.len()).map(marker).collect();
-        Lister { copy, map, lines, markers, files: BTreeMap::new() }
+        let mut instants: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for step in &recording.steps {
+            for (at_ms, stretch) in step.stretches.iter().filter_map(|it| Some((it.at_ms?, it))) {
+                instants.entry(at_ms).or_default().push((step.number, stretch));
+            }
+        }
+        Lister { copy, map, lines, markers, instants, files: BTreeMap::new() }
     }
 
     /// The text of a line.
@@ -158,7 +166,7 @@ impl<'a> Lister<'a> {
         let lines_of = |kind| sites().filter(|site| site.kind == kind).filter_map(|site| self.place_of(site)).collect();
         let mut names = step.sends.iter().take(sends.len());
         let mut functions =
-            Vec::from_iter(step.stretches.iter().flat_map(|stretch| self.excerpts(stretch, &mut names)));
+            Vec::from_iter(step.stretches.iter().flat_map(|stretch| self.excerpts(step.number, stretch, &mut names)));
         // The title of the step has the arguments of its first handler.
         if let Some(Excerpt { function, rows, .. }) = functions.first_mut()
             && ["on_message", "on_timer"].contains(&self.map.functions[*function].name.as_str())
@@ -175,7 +183,22 @@ impl<'a> Lister<'a> {
         Some((self.files[&site.file]?, site.line as usize))
     }
 
-    fn excerpts<'s>(&self, stretch: &Stretch, sends: &mut impl Iterator<Item = &'s String>) -> Vec<Excerpt> {
+    /// How often each probe has been hit at the instant of a stretch, in the steps before that with this number.
+    fn earlier_hits(&self, step: usize, stretch: &Stretch) -> BTreeMap<usize, u64> {
+        let of_its_instant = stretch.at_ms.and_then(|at_ms| self.instants.get(&at_ms)).into_iter().flatten();
+        let mut counts = BTreeMap::new();
+        for hit in of_its_instant.take_while(|(number, _)| *number < step).flat_map(|(_, it)| &it.hits) {
+            *counts.entry(hit.probe as usize).or_default() += u64::from(hit.count);
+        }
+        counts
+    }
+
+    fn excerpts<'s>(
+        &self,
+        step: usize,
+        stretch: &Stretch,
+        sends: &mut impl Iterator<Item = &'s String>,
+    ) -> Vec<Excerpt> {
         let mut functions = Vec::new();
         for probe in stretch.hits.iter().filter_map(|hit| self.map.probes.get(hit.probe as usize)) {
             if !functions.contains(&probe.function) {
@@ -184,11 +207,12 @@ impl<'a> Lister<'a> {
         }
         let mut notes = self.notes(stretch, sends);
         let stop = self.stop_line(stretch, &functions);
+        let earlier = self.earlier_hits(step, stretch);
         let mut at_ms = stretch.at_ms;
         let excerpt = |function: usize| {
             let file = self.map.functions[function].file;
             let stop = stop.as_ref().filter(|stop| stop.function == function);
-            let mut rows = self.rows(function, stretch, stop, &mut notes);
+            let mut rows = self.rows(function, stretch, &earlier, stop, &mut notes);
             let is_only_closing = |row: &Row| {
                 !matches!(row, Row::Stopped { .. })
                     && self.line(file, row.line()).chars().all(|it| " \t});,".contains(it))
@@ -264,6 +288,7 @@ impl<'a> Lister<'a> {
         &self,
         function: usize,
         stretch: &Stretch,
+        earlier: &BTreeMap<usize, u64>,
         stop: Option<&StopLine>,
         notes: &mut BTreeMap<Place, Vec<Note>>,
     ) -> Vec<Row> {
@@ -274,6 +299,7 @@ impl<'a> Lister<'a> {
             _ => BTreeMap::new(),
         };
         let is_exact = !matches!(stretch.stop, Some(Stop::Crash { at: None, .. }));
+        let unfinished = self.markers[function].unfinished_lines(earlier);
         let mut marks = marks(&stretch.hits);
         marks.extend(stop.map(|stop| (stop.line, Mark::Ran)));
         let row = |(line, mark): (usize, Mark)| {
@@ -287,6 +313,7 @@ impl<'a> Lister<'a> {
                 Mark::Ran => Row::Ran { line, notes },
                 _ if !notes.iter().all(is_after_the_crash) => Row::Ran { line, notes },
                 _ if !notes.is_empty() => Row::Prevented { line, notes },
+                Mark::Skipped if unfinished.contains(&line) => Row::Unmarked { line },
                 Mark::Skipped if !is_exact && would_run != Some(&Mark::Skipped) => Row::Unmarked { line },
                 Mark::Skipped if would_run == Some(&Mark::Ran) => Row::Prevented { line, notes },
                 Mark::Skipped => Row::Skipped { line },
@@ -336,4 +363,40 @@ fn folded(rows: Vec<Row>) -> Vec<Row> {
     }
     flush(&mut out, &mut skipped);
     out
+}
+
+#[cfg(test)]
+mod tests {
+    use testkit::Scratch;
+
+    use super::*;
+
+    /// The event in `report` ends the first step. In the next one that call returns, and the function is called again.
+    #[test]
+    fn a_statement_that_an_event_has_split_is_not_skipped_in_the_next_step() {
+        let source = "fn f(is_late: bool) -> u8 {\nif is_late {\nreturn report() + 1;\n}\n0\n}";
+        let scratch = Scratch::new("split-statement");
+        scratch.write("f.rs", source);
+        let copy = ProbedCopy::of(&scratch.0, &[scratch.path("f.rs")], scratch.path("copy"));
+        let mut map = Map::default();
+        map.instrument(0, source, &|_| true).unwrap();
+        let step = |number: usize, at_ms: u64, lines: [usize; 3]| {
+            let mut stretch = Stretch::default();
+            stretch.at_ms = Some(at_ms);
+            for (probe, _) in (0..).zip(&map.probes).filter(|(_, probe)| lines.contains(probe.lines.start())) {
+                let mut hit = Hit::default();
+                (hit.probe, hit.count) = (probe, 1);
+                stretch.hits.push(hit);
+            }
+            let mut step = RecordedStep::default();
+            (step.number, step.stretches) = (number, vec![stretch]);
+            step
+        };
+        let mut recording = Recording::default();
+        recording.steps = vec![step(1, 7, [1, 2, 3]), step(2, 7, [1, 2, 5]), step(3, 8, [1, 2, 5])];
+        let mut lister = Lister::new(&copy, &map, &recording);
+        let rows = recording.steps.iter().map(|step| lister.listing(step).unwrap().functions.remove(0).rows.remove(2));
+        let expected = [Row::Ran { line: 3, notes: Vec::new() }, Row::Unmarked { line: 3 }, Row::Skipped { line: 3 }];
+        assert_eq!(Vec::from_iter(rows), expected);
+    }
 }

@@ -1,6 +1,6 @@
 //! Which lines of a function ran, given the probes that were hit.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use report::trail::Hit;
 
@@ -56,6 +56,15 @@ impl Marker {
         self.lines.iter().map(move |(line, pieces)| {
             (*line, pieces.iter().map(|piece| mark(piece, hits)).reduce(either).unwrap_or(Mark::Unknown))
         })
+    }
+
+    /// The lines whose code may have been under way when an event ended a stretch, so that it goes on without reaching a
+    /// probe. `earlier` says how often each probe has been hit until then.
+    pub fn unfinished_lines(&self, earlier: &BTreeMap<usize, u64>) -> BTreeSet<usize> {
+        let count = |probe: &usize| earlier.get(probe).copied().unwrap_or(0);
+        let is_unfinished =
+            |piece: &Piece| count(&piece.before.start) > piece.after.iter().map(count).max().unwrap_or(0);
+        self.lines.iter().filter(|(_, pieces)| pieces.iter().any(is_unfinished)).map(|(line, _)| *line).collect()
     }
 }
 

@@ -37,7 +37,7 @@ pub fn add_code(original: &Replayed, copy: &ProbedCopy, probed: &Probed) -> Resu
     let mut code = PageCode { note: probed.note, files: Vec::new(), panic_line, steps: BTreeMap::new() };
     if let Some((map, recording)) = &probed.found {
         code.files.extend(copy.files.iter().map(|it| PageFile { name: &it.name, lines: it.text.lines().collect() }));
-        let mut lister = Lister::new(copy, map);
+        let mut lister = Lister::new(copy, map, recording);
         let mut room_bytes = MAX_LISTED_BYTES;
         for (number, listing) in recording.steps.iter().rev().filter_map(|it| Some((it.number, lister.listing(it)?))) {
             let Some(left_bytes) = room_bytes.checked_sub(json(&listing).len()) else {

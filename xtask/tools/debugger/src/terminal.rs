@@ -46,7 +46,7 @@ fn with_code(paint: Paint, copy: &ProbedCopy, probed: &Probed, plain: &Recording
     let Some((map, recording)) = &probed.found else {
         return Debugged { recording: plain.clone(), code: BTreeMap::new(), note };
     };
-    let mut lister = Lister::new(copy, map);
+    let mut lister = Lister::new(copy, map, recording);
     let mut recording = recording.clone();
     let mut code = BTreeMap::new();
     for step in &mut recording.steps {
@@ -66,7 +66,7 @@ pub fn step_as_text(
     label: u64,
 ) -> Result<String, Failure> {
     let recording = probed.found.as_ref().map_or(plain, |(_, recording)| recording);
-    let mut lister = probed.found.as_ref().map(|(map, _)| Lister::new(copy, map));
+    let mut lister = probed.found.as_ref().map(|(map, _)| Lister::new(copy, map, recording));
     let mut parts = Vec::new();
     for step in recording.steps.iter().filter(|step| step.label == Some(label)) {
         let code = lister.as_mut().map(|lister| match lister.listing(step) {

@@ -26,6 +26,7 @@ pub fn drive() {
     ["x", "2"].map(|it| step(|| panic_in_a_chain(it)));
     [&[][..], &[1, 2]].map(|it| step(|| panic_in_a_list(it)));
     step(event_in_a_statement);
+    steps(event_before_an_await());
     [1, 3].map(|polls| steps(selects(polls)));
     steps(await_in_a_macro());
 }

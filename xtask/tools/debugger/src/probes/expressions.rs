@@ -166,6 +166,7 @@ impl Inserter<'_> {
             this.link(&it.base, keyword);
             this.within.flow.may_wait();
         });
+        self.within.flow.resume();
         self.within.flow.code(keyword.start().line);
     }
 

@@ -46,6 +46,8 @@ pub struct Point {
     open: Vec<usize>,
     /// How many places at which async code waits have been passed.
     waits: usize,
+    /// The lines of the statement or branch so far, each with whether it has only a bracket.
+    begun: Vec<(usize, bool)>,
 }
 
 impl Flow {
@@ -97,6 +99,18 @@ impl Flow {
         self.point.waits += 1;
     }
 
+    /// A statement begins here.
+    pub fn begin_statement(&mut self) {
+        self.point.begun.clear();
+    }
+
+    /// The statement goes on here after a wait. So none of its lines so far counts as skipped in that stretch.
+    pub fn resume(&mut self) {
+        for (line, is_bracket) in BTreeSet::from_iter(self.point.begun.clone()) {
+            self.pieces.push(Piece { is_certain: false, ..self.piece(line, is_bracket) });
+        }
+    }
+
     /// Whether this point is reached whenever its gate is.
     pub fn is_certain(&self) -> bool {
         self.point.is_certain
@@ -122,6 +136,7 @@ impl Flow {
     /// Code of these lines may run at this point, and no probe can prove that it did.
     pub fn maybe(&mut self, lines: RangeInclusive<usize>) {
         for line in lines {
+            self.point.begun.push((line, false));
             self.pieces.push(Piece { is_certain: false, ..self.piece(line, false) });
         }
     }
@@ -144,7 +159,9 @@ impl Flow {
     /// Begins a branch.
     pub fn fork(&mut self) -> Point {
         self.may_leave();
-        self.point.clone()
+        let fork = self.point.clone();
+        self.point.begun.clear();
+        fork
     }
 
     /// Ends the branch that began at this point.
@@ -178,6 +195,7 @@ impl Flow {
     }
 
     fn add(&mut self, line: usize, is_bracket: bool) {
+        self.point.begun.push((line, is_bracket));
         let piece = self.piece(line, is_bracket);
         let says_as_much = |last: &Piece| {
             (last.line, &last.before, last.has_unseen_way_in) == (line, &piece.before, piece.has_unseen_way_in)

@@ -106,6 +106,7 @@ impl Inserter<'_> {
         let outer_last_line = std::mem::replace(&mut self.within.last_line, span.end().line);
         let before = self.ran(span);
         self.insert(span.byte_range().start, under_conditions(before));
+        self.within.flow.begin_statement();
         self.begin(span);
         let mut after = String::new();
         match statement {

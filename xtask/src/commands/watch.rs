@@ -25,7 +25,7 @@ use course::syllabus::{Followed, Guide};
 use course::{Chapter, Context, Exercise, checkout, lookup, paths, stories, target};
 use debugger::Debugger;
 use first_look::FirstLook;
-use model::{Action, Event, Key, Model, Scope, Scroll, View};
+use model::{Action, Event, Model, Scope, Scroll, View};
 use question::Asking;
 use reader::Reader;
 use report::{ExerciseResult, ExerciseStatus, Summary};
@@ -38,7 +38,7 @@ use system::meter::Meter;
 use system::{Exit, Failure, interrupt};
 
 use crate::cli::WatchArgs;
-use crate::commands::{check, habits, hint, list, reset};
+use crate::commands::{habits, hint, list, reset};
 
 mod background;
 mod content;
@@ -145,7 +145,9 @@ fn model(context: &Context, route: &Route<'_>, named: Option<&str>) -> Result<Mo
     };
     let first = first.ok_or_else(|| Failure::new("This course has no exercises yet, so there is nothing to watch."))?;
     let index = all().position(|it| it.id == first.id).expect("an exercise of the course is in its list");
-    Ok(Model::new(exercises, index, named.is_some() || route.followed().is_some()))
+    let mut model = Model::new(exercises, index, named.is_some() || route.followed().is_some());
+    model.offer_browser(steps_screen::has_a_browser());
+    Ok(model)
 }
 
 fn saves(context: &Context) -> Saves {
@@ -241,8 +243,6 @@ impl Watch<'_> {
                 }
                 Err(RecvTimeoutError::Timeout) => continue,
             };
-            let lacks_browser = self.model.behind() == Some(View::Steps) && !steps_screen::has_a_browser();
-            let event = if event == Event::Key(Key::Debug) && lacks_browser { Event::Key(Key::Open) } else { event };
             let actions = self.model.handle(event, now_ms());
             if self.act(actions)? {
                 return Ok(());
@@ -380,8 +380,9 @@ impl Watch<'_> {
 
     fn record(&mut self, summary: &Summary) -> Standing {
         let summary = self.for_record(summary).only_judged();
-        let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, &summary);
-        check::record_shown_failures(&self.context, &summary);
+        let shown = show::failures_to_explain(&summary);
+        let (standing, notes) =
+            progress::record(&self.context.root, &self.context.course, &self.sources, &summary, &shown);
         self.progress = standing.now.clone();
         self.recorded_sources = standing.sources.clone();
         self.leave_first_stage();

@@ -1,8 +1,9 @@
 //! Which failure of an exercise is reported, and its [`Story`] with the lines around it.
 
 use course::Context;
+use course::progress::ShownFailure;
 use course::stage::Subject;
-use report::{CheckResult, CheckStatus, ExerciseResult};
+use report::{CheckResult, CheckStatus, ExerciseResult, Summary};
 use system::Paint;
 
 use super::layout::labelled;
@@ -69,6 +70,12 @@ pub fn check_to_explain(exercise: &ExerciseResult) -> Option<&CheckResult> {
     let is_its_own =
         |check: &&CheckResult| shortest.is_some_and(|it| [&check.name, check.promise()] == [it.promise(); 2]);
     open().filter(|check| check.status == CheckStatus::Violated).find(is_its_own).or(shortest).or_else(|| open().next())
+}
+
+/// For each exercise, [the failure that is explained](check_to_explain), if it can be replayed.
+pub(crate) fn failures_to_explain(summary: &Summary) -> Vec<ShownFailure<'_>> {
+    let tokens = summary.exercises().filter_map(|it| Some((&it.id, check_to_explain(it)?.replay.as_ref()?)));
+    tokens.map(|(exercise, token)| ShownFailure { exercise, token }).collect()
 }
 
 /// A `todo!()` is no failure.

@@ -4,6 +4,7 @@
 //! `[1, 0]: first` defines a link. The parser says where that happens, and a backslash there keeps the text.
 
 use std::collections::BTreeSet;
+use std::fmt;
 use std::ops::Range;
 
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag};
@@ -21,6 +22,25 @@ const TAGS: [&str; 7] = ["<br>", "<br/>", "<br />", "<sub>", "</sub>", "<sup>", 
 /// Whether a link leads to another site.
 pub fn is_external(address: &str) -> bool {
     address.contains("://") || address.starts_with("mailto:")
+}
+
+/// A character that no page can show, such as the one that begins a terminal's colour code.
+#[derive(Clone, Copy, Debug)]
+pub struct ControlCharacter(char);
+
+impl ControlCharacter {
+    /// The first one in a text. Tabs and line ends are none, but Unicode's own line separators are.
+    pub fn first_in(text: &str) -> Option<ControlCharacter> {
+        let is_one = |c: &char| c.is_control() && !"\t\n\r".contains(*c) || matches!(c, '\u{2028}' | '\u{2029}');
+        text.chars().find(is_one).map(ControlCharacter)
+    }
+}
+
+impl fmt::Display for ControlCharacter {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let origin = if self.0 == '\u{1b}' { ", as in a terminal's colour code," } else { "" };
+        write!(out, "the control character U+{:04X}{origin} can't be shown", u32::from(self.0))
+    }
 }
 
 /// The same Markdown, without its comments, and escaped wherever text would be lost. Each line keeps its number.

@@ -3,10 +3,10 @@
 use std::ops::RangeInclusive;
 use std::path::Path;
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer, de};
 
 use super::lesson_plays::{self, Example};
-use super::markdown::{as_one_line, keeping_text};
+use super::markdown::{ControlCharacter, as_one_line, keeping_text};
 use crate::system::settings;
 
 /// Each choice has a digit as its key.
@@ -16,6 +16,7 @@ const CHOICES: RangeInclusive<usize> = 2..=9;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Question {
+    #[serde(deserialize_with = "showable")]
     pub text: String,
     #[serde(rename = "choice")]
     pub choices: Vec<AnswerOption>,
@@ -29,11 +30,22 @@ pub(crate) struct Question {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AnswerOption {
+    #[serde(deserialize_with = "showable")]
     pub text: String,
     /// Why it is right, or wrong.
+    #[serde(deserialize_with = "showable")]
     pub why: String,
     #[serde(default, rename = "right")]
     pub is_right: bool,
+}
+
+/// Refuses a control character while the file is parsed, so that the error has its line. `"\beta"` begins with one.
+fn showable<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    match ControlCharacter::first_in(&text) {
+        Some(found) => Err(de::Error::custom(format!("{found}; remove it, or write `\\\\` if you meant a backslash"))),
+        None => Ok(text),
+    }
 }
 
 /// The file of an exercise's question, from the root.
@@ -103,6 +115,9 @@ pub(crate) mod tests {
             (QUESTION.replace("nothing.'", "nothing.', right = true"), "exactly one choice"),
             (QUESTION.replace("  { text = 'It did.'", "#"), "2 to 9 choices"),
             (QUESTION.replace("right", "rigth"), "line 4"),
+            (QUESTION.replace("'Did `a` cause b?'", r#""\u001b[1mWhy?""#), "line 1: the control character U+001B"),
+            (QUESTION.replace("'It did.'", r#""\beta""#), "line 3: the control character U+0008"),
+            (QUESTION.replace("Both", "\u{9b}1mBoth"), "line 4: the control character U+009B"),
             (format!("{QUESTION}run = 'clock/gone'"), "has no example `gone`"),
         ] {
             scratch.write(path("clock"), text);

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use pulldown_cmark::{Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd, TextMergeWithOffset};
-use xtask::course::markdown::{OPTIONS, keeping_text};
+use xtask::course::markdown::{ControlCharacter, OPTIONS, keeping_text};
 
 use crate::markdown::{to_html, words};
 use crate::page::attribute;
@@ -78,8 +78,8 @@ impl Plan {
 }
 
 const NO_LINK: &str = "a slide begins with a link into the book, such as `## [Terms](../ch07.md#raft-election)`";
-const NO_HEADING: &str = "this line begins no slide; `##` needs a space after it and none before it, and any code \
-                          above it has to end with ```";
+const NO_HEADING: &str = "this line begins no slide; `##` needs a space after it and nothing before it, and any \
+                          code above it has to end with ```";
 const NO_PICTURE: &str = "this is shown as text; put a name with spaces in angle brackets: `![Racks](<my racks.png>)`";
 const NO_HTML: &str =
     "HTML is shown as text; write a picture as `![Racks](racks.png)`, and a link as `[text](address)`";
@@ -114,12 +114,19 @@ fn parse<'a>(text: &'a str, mistakes: &mut Vec<Mistake>) -> Vec<Located<'a>> {
     }
     let headings = Vec::from_iter(events.iter().filter(|(it, _)| level(it).is_some()).map(|(_, place)| line_of(place)));
     for (number, line) in (1..).zip(text.lines()) {
-        let title = line.trim_start().strip_prefix("##").unwrap_or_default().trim_start();
-        if title.starts_with('[') && title.contains("](") && !headings.contains(&number) {
+        let title = from_first_sign(from_first_sign(line).strip_prefix("##").unwrap_or_default());
+        if let Some(found) = ControlCharacter::first_in(line) {
+            mistake(number, &format!("{found}; type this line again"));
+        } else if title.starts_with('[') && title.contains("](") && !headings.contains(&number) {
             mistake(number, NO_HEADING);
         }
     }
     events.into_iter().map(|(event, place)| (line_of(&place), event)).collect()
+}
+
+/// Skips spaces, and what pasted text may have unseen, such as a mark for the direction of writing.
+fn from_first_sign(text: &str) -> &str {
+    text.trim_start_matches(|c: char| !c.is_ascii_graphic() && !c.is_alphanumeric())
 }
 
 fn has_address_in_html(text: &str) -> bool {

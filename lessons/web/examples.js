@@ -179,7 +179,8 @@ const Examples = (() => {
       const draw = (insets) => Timeline.draw(this.timeline, { width, isNarrow, captions, insets });
       // The height of an inset depends on the room between the lines.
       const insets = this.placers.map((place) => place(draw([]).xs, width) + INSET_MARGIN_PX);
-      const { head, steps } = draw(insets);
+      const { head, xs, steps } = draw(insets);
+      this.beginning?.place(xs, width);
       this.head.replaceChildren(head);
       steps.forEach(({ svg, insetTop }, index) => {
         this.rows[index].querySelector(".slice").firstChild.replaceWith(svg);
@@ -200,6 +201,15 @@ const Examples = (() => {
       this.list.before(...this.panels.filter(Boolean));
       this.#show(this.index, this.#isStepping);
       this.layOut();
+    }
+
+    // For a slide: the nodes' states before the first step, as `this.beginning`. They stand over the rows to come.
+    async drawBeginning() {
+      const { nodes, example } = this.figure.dataset;
+      const { drawBeginning } = await (insetModule ??= loadInsetModule());
+      const host = make("div", { className: "beginning" });
+      this.beginning = await drawBeginning(nodes, example, this.timeline, host);
+      if (this.beginning) this.rows[0].querySelector(".slice").append(host);
     }
   }
 

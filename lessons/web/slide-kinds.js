@@ -69,8 +69,9 @@ const SlideKinds = (() => {
 
   // Examples.
 
-  // Of the steps that are still to come, a slide shows the actors' lines, and the states in which the actors begin.
-  function markWhatIsKnown({ timeline, head, rows }) {
+  // Of the steps that are still to come, a slide shows the actors' lines, and the states in which the actors begin:
+  // a card from the recording, or else the state that the example's first rows give.
+  function markWhatIsKnown({ timeline, head, rows, beginning }) {
     const slices = rows.map((row) => row.querySelector(".slice > svg"));
     for (const name of all(".actor", head)) {
       const { x, width } = name.querySelector("rect");
@@ -83,8 +84,11 @@ const SlideKinds = (() => {
       }
     }
     const isOnlyAState = ({ kind, says, flag }) => kind === "event" && !says && !flag;
-    const count = [...timeline.steps[0].marks, {}].findIndex((mark) => !isOnlyAState(mark));
-    all(".pill", slices[0]).slice(0, count).forEach((state) => state.classList.add("initial"));
+    const { marks } = timeline.steps[0];
+    const count = [...marks, {}].findIndex((mark) => !isOnlyAState(mark));
+    all(".pill", slices[0]).slice(0, count).forEach((state, place) =>
+      state.classList.toggle("initial", !beginning?.columns.includes(marks[place].at))
+    );
   }
 
   // The earliest rows make room for the present one. They go whole, so that no label is cut in half.
@@ -197,6 +201,9 @@ const SlideKinds = (() => {
 
   async function slidesOf(deck, isLecture) {
     const elements = all(".slide", deck);
+    // Without a server, or without its recording, an example begins with the lines alone.
+    const withoutStates = (error) => console.info("An example lacks the first states of its nodes.", error);
+    await Promise.all(all("figure.example", deck).map(({ example }) => example.drawBeginning().catch(withoutStates)));
     const puzzles = await Promise.all(elements.map((element) => isLecture && puzzleOf(element)));
     return elements.flatMap((element, index) => {
       const { kind } = element.dataset;

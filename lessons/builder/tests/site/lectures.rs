@@ -9,6 +9,11 @@ use crate::served::Served;
 
 pub const PRESENTATION: &str = "all('.deck')[0]?.presentation";
 
+/// The words of each state that the present slide shows, in a card of its beginning or in its rows.
+const FIRST_STATES: &str = "[...all('.current .beginning')[0]?.shadowRoot.querySelectorAll('.card') ?? [],
+    ...all('.current tbody text')].filter((it) => getComputedStyle(it).visibility === 'visible')
+    .map((it) => (it.innerText ?? it.textContent).split(/\\s+/).join(' '))";
+
 pub fn present(browser: &Browser, book: &str, page: &str) {
     browser.resize(1280, 720);
     browser.open(&format!("{book}{page}"));
@@ -85,8 +90,8 @@ fn an_example_fills_the_screen_from_its_question_to_its_answer_and_never_shrinks
     browser.sees(".side", "?");
     let in_sight = |css| format!("all('{css}').filter((it) => getComputedStyle(it).visibility === 'visible')");
     assert_eq!(browser.value(&format!("{}.length", in_sight(".current .ahead"))), 3 * steps);
-    let states = format!("{}.map((it) => it.textContent)", in_sight(".current tbody text"));
-    assert_eq!(browser.value(&states), json!(["leader, term 1"]));
+    let follower = "Follower term 1 log empty";
+    assert_eq!(browser.value(FIRST_STATES), json!(["Leader term 1 log empty", follower, follower]));
     let width = "all('.current .slice').at(-1).getBoundingClientRect().width";
     let at_first = browser.value(width);
     (0..=steps).for_each(|_| browser.press(key::PAGE_DOWN));
@@ -94,4 +99,39 @@ fn an_example_fills_the_screen_from_its_question_to_its_answer_and_never_shrinks
     assert_eq!((browser.count(".current tr.later"), browser.value(width)), (0, at_first));
     browser.press(key::ESCAPE);
     browser.waits_for("location.hash === '#example-figure_8' && all('.deck').length === 0");
+}
+
+#[test]
+#[ignore = "push tier: needs Chromium"]
+fn an_example_begins_with_the_recorded_states_of_its_nodes_before_its_first_event() {
+    let browser = Browser::start();
+    let book = Served::start(&[], &[]);
+    let cases = [
+        // The run has an election before the example begins.
+        (
+            "08-leases-and-fencing",
+            "two_leaders",
+            json!(["Leader leader n1", "Follower leader n1", "Follower leader n1"]),
+        ),
+        // The picture of these nodes is empty at first, so they show a field.
+        ("19-byzantine-faults", "the_origin_is_trusted", json!(["broadcasts empty", "broadcasts empty"])),
+        // The recordings of chapter 1 have no states, but this example's first row names one.
+        ("02-rpc-and-the-fallacies", "a_cached_answer", json!(["key 7 = v0"])),
+        // The first event is a payment, which has not been made yet.
+        ("04-logical-clocks", "money_in_transit", json!(["balance 100", "balance 100", "balance 100"])),
+    ];
+    for (lecture, example, states) in cases {
+        present(&browser, &book.address, &format!("lectures/{lecture}.html"));
+        let slide = format!("all('.slide').findIndex((it) => it.querySelector('[data-example={example}]'))");
+        browser.value(&format!("{PRESENTATION}.goTo({slide}, 0)"));
+        assert_eq!(browser.value(FIRST_STATES), states, "{example}");
+    }
+    let is_shown = "all('.current .beginning')[0].checkVisibility({ visibilityProperty: true })";
+    browser.press(key::PAGE_DOWN);
+    assert_eq!(browser.value(is_shown), false);
+    browser.press(key::PAGE_UP);
+    assert_eq!(browser.value(is_shown), true);
+    browser.value("dispatchEvent(new Event('beforeprint'))");
+    assert_eq!(browser.value(is_shown), false);
+    browser.has_no_errors();
 }

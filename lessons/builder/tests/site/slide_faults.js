@@ -29,6 +29,41 @@
     return size;
   }
 
+  // The cards with the nodes' first states: each is on its line, large enough, whole, and clear of the others.
+  function checkBeginning(figure, fault, atLeast) {
+    const { beginning, timeline } = figure.example;
+    const hasNodes = timeline.nodes.some((lane) => lane !== null);
+    if (!beginning) return hasNodes && fault("its nodes begin without a state");
+    const { shadowRoot } = figure.querySelector(".beginning");
+    atLeast(smallestType(shadowRoot, (it) => it.currentCSSZoom), MIN_STATE_PX, "first states");
+    const view = figure.querySelector(".steps > div").getBoundingClientRect();
+    const names = [...figure.querySelectorAll("thead .actor rect")].map((name) => name.getBoundingClientRect());
+    const lines = names.map(({ x, width }) => x + width / 2);
+    let taken = view.left;
+    for (const card of shadowRoot.querySelectorAll(".card")) {
+      const { left, right, bottom } = card.getBoundingClientRect();
+      const covered = lines.flatMap((x, column) => (left < x && x < right ? column : []));
+      const of = `the first state of ${card.ariaLabel}`;
+      if (!card.checkVisibility({ visibilityProperty: true })) fault(`${of} is hidden`);
+      if (covered.join() !== card.dataset.first) fault(`${of} is not on its own line alone`);
+      if (left < taken || right > view.right || bottom > view.bottom || overflows(card)) fault(`${of} does not fit`);
+      if (hasBrokenWord(card)) fault(`${of} has a broken word`);
+      taken = right;
+    }
+  }
+
+  function hasBrokenWord(element) {
+    const texts = [...element.querySelectorAll("*")].flatMap(({ childNodes }) => [...childNodes]);
+    return texts.filter(({ nodeType }) => nodeType === Node.TEXT_NODE).some((text) =>
+      [...text.data.matchAll(/\w+/g)].some(({ index, 0: word }) => {
+        const range = new Range();
+        range.setStart(text, index);
+        range.setEnd(text, index + word.length);
+        return range.getClientRects().length > 1;
+      })
+    );
+  }
+
   for (const [index, { element, steps }] of presentation.slides.entries()) {
     const title = element.querySelector("h1, h2");
     const fault = (words) => faults.add(`slide ${index + 1} (${title.textContent}): ${words}`);
@@ -43,6 +78,7 @@
       if (text && overflows(text)) fault("its text does not fit");
       if (text) atLeast(smallestType(text, (it) => (it.closest("pre, code") ? 1.2 : 1)), MIN_TEXT_PX, "text");
       if (!figure?.example) continue;
+      if (step === 0) checkBeginning(figure, fault, atLeast);
       atLeast(smallestType(figure, (it) => it.currentCSSZoom), MIN_LABEL_PX, "labels");
       for (const { shadowRoot } of figure.querySelectorAll("[aria-current] .inset")) {
         if (shadowRoot) atLeast(smallestType(shadowRoot, (it) => it.currentCSSZoom), MIN_STATE_PX, "states");

@@ -34,6 +34,8 @@ pub struct Timeline {
     /// The lane of each actor, if that is a node's.
     nodes: Vec<Option<Lane>>,
     values: Vec<Value>,
+    /// The first event that is drawn, apart from states. The run before it only sets the scene.
+    first_event: EventId,
     steps: Vec<Step>,
 }
 
@@ -84,6 +86,12 @@ enum Mark {
     Remark {
         says: String,
     },
+}
+
+impl Mark {
+    fn is_only_a_state(&self) -> bool {
+        matches!(self, Mark::Event { says: None, look: Look { flag: None, .. }, .. })
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -166,6 +174,7 @@ impl Timeline {
             |index: usize| if is_scripted { example.steps[index].rows.clone() } else { rows::usual(&cast, index) };
         placed.extend(rows::place(&cast, (0..example.steps.len()).map(script))?);
         placed.sort_by_key(|it| (it.step, it.event));
+        let first_event = placed.iter().find(|it| !it.mark.is_only_a_state()).map_or(0, |it| it.event);
         let step = |step: &super::lesson_plays::Step| Step {
             at_ms: (!example.hides_times).then_some(step.at_us / 1_000),
             marks: Vec::new(),
@@ -174,6 +183,6 @@ impl Timeline {
         let mut steps = Vec::from_iter(example.steps.iter().map(step));
         placed.into_iter().for_each(|Placed { step, mark, .. }| steps[step].marks.push(mark));
         let nodes = cast.lanes.iter().map(|lane| lane.filter(|lane| run.is_node(*lane))).collect();
-        Ok(Timeline { actors: cast.actors, nodes, values: example.values.clone(), steps })
+        Ok(Timeline { actors: cast.actors, nodes, values: example.values.clone(), first_event, steps })
     }
 }

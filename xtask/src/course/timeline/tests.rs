@@ -57,6 +57,14 @@ fn the_run_decides_the_order_the_losses_and_the_faults() {
 }
 
 #[test]
+fn an_example_begins_with_its_first_row_that_is_more_than_a_state() {
+    let rows = "{ at = 'n1', state = 'idle' }, { from = 'n2', to = 'n1', says = 'get' }";
+    let actors = "actors = [{ name = 'n1' }, { name = 'n2' }]";
+    let text = format!("name = 'a'\ntitle = ''\n{actors}\n[[step]]\nat_us = 9\nsays = ''\nrows = [{rows}]");
+    assert_eq!(Timeline::of(&toml::from_str(&text).unwrap(), &run()).unwrap().first_event, 4);
+}
+
+#[test]
 fn a_message_does_not_look_like_the_cause_of_what_was_sent_before_it_arrived() {
     let put = "{ from = 'n1', to = 'backup', says = 'put' }";
     assert_eq!(field(&marks(ACTORS, put).unwrap(), "fate"), "arrives");

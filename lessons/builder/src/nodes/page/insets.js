@@ -1,21 +1,24 @@
 // What a step of an example shows besides its rows: parts of the nodes' states, or the drawing of an algorithm.
 // States and quorums stand on the actors' lines. examples.js puts any other inset below the picture.
+// A slide also shows the states in which the nodes begin.
 // It runs in the page of the book. Each inset has a shadow root, in which the styles of the page of `play` apply.
 
 import { make } from "./dom.js";
 import { drawingOfCluster, drawingOfNode } from "./drawings.js";
 import { fetchFile } from "./module.js";
 import { loadRun } from "./names.js";
-import { partsOf, sceneOf } from "./scene.js";
+import { partsOf, sceneOf, titleOf } from "./scene.js";
 import { Session } from "./session.js";
 import { pictureOf } from "./view.js";
 
 // The least distance between a card and the next card or line, and how far a quorum's band reaches beyond its lines.
 const CLEARANCE_PX = 6;
 const REACH_PX = 44;
+// How many parts a node shows at the beginning of an example, besides its role.
+const MAX_FIRST_PARTS = 2;
 
 // `--own` is the colour of the actor or the value that an element shows. It replaces the colours of `play`.
-// A slide sets `--small-type`, because its smallest labels have to be read from the back of a hall.
+// A slide sets `--small-type` and `--card-type`, because its labels have to be read from the back of a hall.
 const STYLES = `
   :host, .picture-parts, #drawing { font-family: inherit; }
   :host { --own: var(--fg); display: block; font-size: 14px; line-height: 1.3; }
@@ -57,9 +60,12 @@ const STYLES = `
   .card > .picture-head { width: 0; min-width: 100%; }
   .card:has(> .picture-head) { grid-template-columns: minmax(0, max-content); }
   .card:has(> .picture-head)::after { content: ""; width: calc(6 * var(--small-type, 11px)); max-width: 100%; }
-  .card :is(.picture-parts, .picture-part, .tallies) { flex-flow: column; gap: 1px; font-size: 13px; }
+  .card :is(.picture-parts, .picture-part, .tallies) { flex-flow: column; gap: 1px; font-size: var(--card-type, 13px); }
   .card :is(.picture-body, .tally, .votes) { justify-content: center; }
   .card .picture-parts:has(> .picture-is-ring) { justify-content: center; }
+  :host(.beginning) .card { box-sizing: border-box; }
+  :host(.beginning) .card .picture-parts { gap: 6px; }
+  .stacked { --card-type: initial; }
   .stacked .card { padding-inline: 2px; }
   .stacked .picture-cell { padding-inline: 1px; }
   .stacked :is(.picture-body, .tally) { flex-flow: column; align-items: stretch; }
@@ -89,10 +95,11 @@ function lessonOf(exercise) {
   return lessons.get(exercise);
 }
 
+const lastEventOf = ({ run }, { at_us }) => run.events.findLast((one) => one.at_us <= at_us)?.id ?? -1;
+
 // Puts the session at the end of a step, and returns the scene there.
-function goTo(session, { at_us }) {
-  const event = session.run.events.findLast((one) => one.at_us <= at_us)?.id ?? -1;
-  return sceneOf(Object.assign(session, { event, time_us: at_us }));
+function goTo(session, step) {
+  return sceneOf(Object.assign(session, { event: lastEventOf(session, step), time_us: step.at_us }));
 }
 
 // What each node shows: [{ node, column, parts }]. `column` is -1 for a node that has no line.
@@ -180,28 +187,95 @@ function place(onLines, xs, width) {
   return onLines.offsetHeight;
 }
 
-// Fills the hosts, of which there is one for each step that has an inset. For an inset that stands on the actors'
-// lines, the result has a function that is given their places and the picture's width, and returns its height.
-export async function drawInsets(exercise, name, timeline, hosts) {
+// An example's steps and view, its recorded run in a session, and the style sheet of its insets.
+async function load(exercise, name) {
   const [lesson, sheet] = await Promise.all([lessonOf(exercise), styles ??= loadStyles()]);
   const { run, recording, mutant, view, steps } = lesson.examples.find((example) => example.name === name);
   const picture = pictureOf(lesson.picture, view);
   const session = new Session({ exercise, mutant, picture }, null);
   session.answer = run ? { run } : structuredClone(recording);
   session.run = loadRun(session.answer, picture);
+  return { session, steps, view, sheet };
+}
+
+// If the contents stand on the actors' lines, returns a function that is given their places and the picture's width,
+// and returns the height.
+function fill(host, sheet, timeline, contents) {
+  const root = host.attachShadow({ mode: "open" });
+  root.adoptedStyleSheets = [sheet];
+  root.append(...contents.filter(Boolean));
+  paint(root, timeline);
+  const onLines = root.querySelector(".on-lines");
+  return onLines && ((xs, width) => place(onLines, xs, width));
+}
+
+// Fills the hosts, of which there is one for each step that has an inset. Returns the result of `fill` for each.
+export async function drawInsets(exercise, name, timeline, hosts) {
+  const { session, steps, sheet } = await load(exercise, name);
   return timeline.steps.map(({ inset }, index) => {
     if (!inset) return undefined;
     const scene = goTo(session, steps[index]);
     const states = statesOf(session, scene, inset, timeline);
     const lines = states.length === 0 && timeline.nodes;
     const drawing = inset.drawing ? drawingOfCluster(session, { ...scene, lines }) : [];
-    const root = hosts[index].attachShadow({ mode: "open" });
-    root.adoptedStyleSheets = [sheet];
-    if (drawing.length > 0) root.append(make("div", { id: "drawing" }, drawing));
     const haveLines = drawing.length === 0 && states.every(({ column }) => column >= 0);
-    if (states.length > 0) root.append(haveLines ? cards(states) : rows(states));
-    paint(root, timeline);
-    const onLines = root.querySelector(".on-lines");
-    return onLines && ((xs, width) => place(onLines, xs, width));
+    return fill(hosts[index], sheet, timeline, [drawing.length > 0 && make("div", { id: "drawing" }, drawing),
+      states.length > 0 && (haveLines ? cards(states) : rows(states))]);
   });
+}
+
+// The beginning of an example.
+
+const ringAsSet = ({ label, slices }) => ({ as: "set", label,
+  items: slices.flatMap((isOwn, index) => (isOwn ? String(index) : [])) });
+
+// The parts of each node's card after this event: its role, and the few that matter most. Those are the parts that the
+// example has chosen or the contract exposes, or else those that change. A node whose picture is still empty shows
+// those of its fields that change.
+function firstPartsOf({ session, steps, view }, timeline, nodes, event) {
+  const pictured = (lane, when) => partsOf(session, lane, when);
+  const fields = (lane, when) => Picture.partsOf(session.run.node(lane, when), {});
+  const changing = (partsAt, lane) => {
+    const ends = steps.map((step) => lastEventOf(session, step));
+    const later = ends.filter((end) => session.run.node(lane, end).life !== "down").map((end) => partsAt(lane, end));
+    const isAmong = (parts, part) => parts.some((other) => JSON.stringify(other) === JSON.stringify(part));
+    return partsAt(lane, event).filter((part) => !later.every((parts) => isAmong(parts, part)));
+  };
+  // Nodes of one kind show the same parts, even if only one of them changes.
+  const changed = nodes.flatMap(({ lane }) => changing(pictured, lane)).map(({ label }) => label);
+  const inInsets = timeline.steps.flatMap(({ inset }) => inset?.fields ?? []);
+  const isChanged = ({ label }) => changed.includes(label);
+  const isChosen = ({ label, field }) => inInsets.includes(label) || Boolean(field && view?.nodes);
+  const isExposed = ({ field }) => !field;
+  const byWeight = (one, other) => isChosen(other) - isChosen(one) || isChanged(other) - isChanged(one);
+  return nodes.map((node) => {
+    const all = pictured(node.lane, event);
+    if (all.length === 0) return changing(fields, node.lane).slice(0, MAX_FIRST_PARTS);
+    const parts = all.filter(({ as }) => as !== "role");
+    const candidates = [parts.filter((part) => isChosen(part) || isExposed(part)), parts.filter(isChanged), parts];
+    const shown = (candidates.find(({ length }) => length > 0) ?? []).toSorted(byWeight).slice(0, MAX_FIRST_PARTS);
+    const { role } = titleOf({ ...node, id: timeline.actors[node.column].name });
+    return [role, ...parts.filter((part) => shown.includes(part))].filter(Boolean).map((part) =>
+      part.as === "ring" ? ringAsSet(part) : part
+    );
+  });
+}
+
+// Fills the host with a card for each node, as it is just before the example's first event. Returns the result of
+// `fill` and the columns that have a card, or nothing if the recording has no state to show.
+export async function drawBeginning(exercise, name, timeline, host) {
+  const example = await load(exercise, name);
+  const { session, sheet } = example;
+  if (session.run.nodes === 0) return undefined;
+  const first = session.run.event(timeline.first_event);
+  const event = (first.step ?? first.id) - 1;
+  const scene = sceneOf(Object.assign(session, { event, time_us: first.at_us }));
+  // The state of a node that plays several actors is that of none of them.
+  const isOneActor = (lane) => lane !== null && timeline.nodes.indexOf(lane) === timeline.nodes.lastIndexOf(lane);
+  const nodes = timeline.nodes.flatMap((lane, column) => (isOneActor(lane) ? { ...scene.nodes[lane], column } : []));
+  const states = firstPartsOf(example, timeline, nodes, event).flatMap((parts, index) =>
+    parts.length > 0 ? { node: nodes[index], column: nodes[index].column, parts: Picture.draw(parts) } : []
+  );
+  if (states.length === 0) return undefined;
+  return { place: fill(host, sheet, timeline, [cards(states)]), columns: states.map(({ column }) => column) };
 }

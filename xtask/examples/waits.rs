@@ -37,6 +37,7 @@ use std::{env, fs, thread};
 use author::prove::specimen;
 use clap::{Parser, ValueEnum};
 use course::{Chapter, Course, Exercise, checkout};
+
 use terminal::Terminal;
 
 #[path = "waits/book.rs"]

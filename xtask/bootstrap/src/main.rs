@@ -15,8 +15,9 @@ use std::path::{Path, PathBuf};
 use std::process::{self, Command};
 use std::time::SystemTime;
 
-use record::Record;
 use toolchain::rebuilding;
+
+use record::Record;
 
 mod cargo;
 mod greeting;

@@ -90,7 +90,7 @@ fn in_the_way(folder: &Path) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-/// `folder` as one word of a command. It follows `xtask::system::shell::word`, on which the launcher can't depend.
+/// `folder` as one word of a command. It follows `system::shell::word`, on which the launcher can't depend.
 fn typed(folder: &Path) -> String {
     let word = folder.display().to_string();
     if word.chars().all(|c| c.is_alphanumeric() || "-_./:".contains(c)) {

@@ -16,20 +16,13 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use background::Background;
 use course::progress::{self, Progress, Sources, Standing};
 use course::route::Route;
 use course::saves::{self, Saves};
 use course::source::Source;
 use course::syllabus::{Followed, Guide};
 use course::{Chapter, Context, Exercise, checkout, lookup, paths, stories, target};
-use debugger::Debugger;
-use first_look::FirstLook;
-use model::{Action, Event, Model, Scope, Scroll, View};
-use question::Asking;
-use reader::Reader;
 use report::{ExerciseResult, ExerciseStatus, Summary};
-use result::Shown;
 use show::guide::Pointer;
 use show::{steps_screen, terminal};
 use supervise::grade::{self, Request};
@@ -39,6 +32,14 @@ use system::{Exit, Failure, interrupt};
 
 use crate::cli::WatchArgs;
 use crate::commands::{habits, hint, list, reset};
+
+use background::Background;
+use debugger::Debugger;
+use first_look::FirstLook;
+use model::{Action, Event, Model, Scope, Scroll, View};
+use question::Asking;
+use reader::Reader;
+use result::Shown;
 
 mod background;
 mod content;

@@ -9,6 +9,7 @@ use std::process::Stdio;
 use std::{env, fs};
 
 use course::version::{File, Listing};
+
 use machine::{Machine, WARM_UP, course, exits};
 
 const LISTING: &str = "mine/.faultlines/version.json";

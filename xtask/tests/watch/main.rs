@@ -13,8 +13,9 @@ use std::io::Read;
 use std::process::Command;
 
 use rustix::process::{Pid, Signal, getpriority_process, kill_process, test_kill_process};
-use session::{COURSE, STUB, Session, pseudo_terminal, wait_for_the_end_of};
 use system::lock::Lock;
+
+use session::{COURSE, STUB, Session, pseudo_terminal, wait_for_the_end_of};
 
 #[test]
 fn it_opens_on_the_first_exercise_and_q_leaves_the_terminal_as_it_was() {

@@ -65,15 +65,16 @@ mod walk;
 use std::mem;
 use std::sync::{Arc, OnceLock};
 
-use coverage::{Coverage, Finished};
-use exchange::Exchange;
 use explore::shrink::shrink;
 use explore::{Failure, Finding, Gaps, Outcome, RunId, RunProgress, SearchEngine, SearchResult, TokenError};
-use model::TypedModel;
 use runtime::panics;
-use search::Search;
 use sim::Protocol;
 use worlds::processes::{Monitor, Nodes};
+
+use coverage::{Coverage, Finished};
+use exchange::Exchange;
+use model::TypedModel;
+use search::Search;
 
 pub use adversary::{AdversaryStep, Opening};
 pub use adversary_search::against_adversary;

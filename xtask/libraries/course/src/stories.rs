@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use report::Summary;
-use system::files;
 use report::trail::{self, STAMP_ENDING};
+use system::files;
 
 use crate::progress::{self, FOLDER};
 use crate::source::{Source, Unit};

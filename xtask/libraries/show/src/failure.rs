@@ -73,7 +73,7 @@ pub fn check_to_explain(exercise: &ExerciseResult) -> Option<&CheckResult> {
 }
 
 /// For each exercise, [the failure that is explained](check_to_explain), if it can be replayed.
-pub(crate) fn failures_to_explain(summary: &Summary) -> Vec<ShownFailure<'_>> {
+pub fn failures_to_explain(summary: &Summary) -> Vec<ShownFailure<'_>> {
     let tokens = summary.exercises().filter_map(|it| Some((&it.id, check_to_explain(it)?.replay.as_ref()?)));
     tokens.map(|(exercise, token)| ShownFailure { exercise, token }).collect()
 }

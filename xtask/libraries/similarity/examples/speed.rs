@@ -18,6 +18,7 @@ use similarity::fingerprint::{grams, winnow};
 use similarity::index::Index;
 use similarity::tokens::Tokens;
 use similarity::{Exercise, Options, compare};
+
 use specimens::Specimens;
 
 const SUBMISSIONS: usize = 200;

@@ -13,9 +13,10 @@ pub mod prove;
 mod stubs;
 mod workspace;
 
-use cli::Cli;
 use course::Context;
 use system::{Exit, Failure};
+
+use cli::Cli;
 
 /// Runs a command in the course around the current folder.
 ///

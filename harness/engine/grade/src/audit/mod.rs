@@ -41,9 +41,10 @@ mod values;
 use exercise::Exercise;
 use explore::{Finding, Token, Violation};
 use report::probe::{Flaw, StoryRule};
-use story::Story;
 use tell::short_run::ShortRun;
 use tell::short_run::script::Breach;
+
+use story::Story;
 
 impl Story<'_> {
     /// The first flaw under each rule.

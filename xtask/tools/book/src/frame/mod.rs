@@ -7,7 +7,6 @@
 use std::path::Path;
 use std::{fs, io};
 
-use bar::Bar;
 use course::lesson_plays::LessonPlays;
 use course::lessons::NodeCode;
 use course::{Chapter, Course, Exercise};
@@ -17,6 +16,8 @@ use serde::Serialize;
 
 use crate::paths::{built, path_of};
 use crate::practice;
+
+use bar::Bar;
 
 pub(crate) mod bar;
 mod not_found;

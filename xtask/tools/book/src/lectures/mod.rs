@@ -9,14 +9,15 @@ use std::io;
 use std::path::Path;
 
 use course::markdown::is_external;
-use elements::{Kind, Lesson};
 use maud::{Markup, PreEscaped, html};
-use plan::{Mistake, Plan, Slide, Usage};
 use show::typeset::expand::Expanded;
 
 use crate::check::normalised;
 use crate::paths::{built, decoded, encoded};
 use crate::{Location, Problem, nodes};
+
+use elements::{Kind, Lesson};
+use plan::{Mistake, Plan, Slide, Usage};
 
 mod elements;
 mod plan;

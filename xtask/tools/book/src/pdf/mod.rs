@@ -19,12 +19,13 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;
 
-use browser::Pass;
 use system::Failure;
 use system::meter::Meter;
 
 use crate::frame::whole_book;
 use crate::serve::Files;
+
+use browser::Pass;
 pub use browser::{BROWSER_ENV, Browser};
 use destinations::Destinations;
 use server::Server;

@@ -25,12 +25,13 @@ use axum::{Json, Router};
 use course::source::Source;
 use course::syllabus::Followed;
 use course::{Context, playable, stories};
-use figures::Figures;
 use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
 use system::interrupt;
 
 use crate::nodes::{self, NodeServer};
+
+use figures::Figures;
 pub use files::Files;
 use markup::with_code;
 use plays::PlayState;

@@ -12,8 +12,9 @@ mod solved;
 mod started;
 
 use build::modules::RUSTC_ENV;
-use checkout::{Response, Served, SmallCourse};
 use report::{CheckResult, CheckStatus};
+
+use checkout::{Response, Served, SmallCourse};
 
 const TOKEN: &str = "vote/all_agree@1.0.2-3.171d99d1";
 

@@ -14,13 +14,14 @@ use std::path::Path;
 use course::Course;
 use course::submission::MaxSize;
 use system::Failure;
-use walk::Location;
-use wanted::Wanted;
 
 use crate::assignment::Assignment;
 use crate::doubt::Doubt;
 use crate::model::Origin;
 use crate::work::Code;
+
+use walk::Location;
+use wanted::Wanted;
 
 mod archive;
 mod attach;

@@ -16,15 +16,16 @@ use std::fs;
 use std::path::PathBuf;
 
 use build::sandbox;
-use copy::ProbedCopy;
 use course::source::Source;
 use course::{Context, checkout, stories};
-use replay::Replayer;
-use subject::{Code, Subject};
 use system::files::cannot_write;
 use system::lock::Lock;
 use system::meter::Meter;
 use system::{Failure, stdout};
+
+use copy::ProbedCopy;
+use replay::Replayer;
+use subject::{Code, Subject};
 
 pub use subject::run_as_wrapper_of_rustc;
 

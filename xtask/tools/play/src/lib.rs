@@ -13,12 +13,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use build::sandbox;
-use builder::Builder;
 use course::lesson_plays::LessonPlays;
 use course::project::Project;
 use course::source::Source;
 use course::{Context, specimen};
 use system::{Failure, files};
+
+use builder::Builder;
 
 mod builder;
 pub mod page;

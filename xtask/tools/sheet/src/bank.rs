@@ -18,11 +18,12 @@ mod spellings;
 
 use std::path::{Path, PathBuf};
 
-use pools::Bank;
 use system::Failure;
 
 use crate::folder::{self, File};
 use crate::sheet::Sheet;
+
+use pools::Bank;
 
 const MOODLE: &str = "moodle.xml";
 const CANVAS: &str = "canvas.zip";

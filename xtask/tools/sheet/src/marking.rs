@@ -16,12 +16,13 @@ mod rows;
 
 use std::path::Path;
 
-use columns::Responses;
 use system::{Exit, Failure};
 
 use crate::cli::MarkArgs;
 use crate::folder::{self, File};
 use crate::{pages, record, tables};
+
+use columns::Responses;
 
 /// Returns the text for the terminal. The exit status says whether anything is left to review.
 pub fn run(args: &MarkArgs) -> Result<(String, Exit), Failure> {

@@ -7,7 +7,6 @@ use std::path::Path;
 
 use intake::{Limit, excerpt};
 use problems::{Block, Edition, Kind};
-use question::{Question, paragraphs, text_of};
 use serde::Deserialize;
 use system::Failure;
 use system::settings::{self, Settings};
@@ -15,6 +14,8 @@ use toml::{Spanned, Value};
 
 use crate::marks::Marks;
 use crate::paper::Section;
+
+use question::{Question, paragraphs, text_of};
 
 const LIMIT: Limit = Limit { what: "a marking scheme", size_mib: 1 };
 

@@ -21,8 +21,9 @@ use serde::{Deserialize, Serialize};
 use spreadsheet::Row;
 use spreadsheet::headings::NamedColumns;
 use system::Failure;
-use table::Table;
 use unicode_normalization::UnicodeNormalization;
+
+use table::Table;
 
 /// As much as a worksheet of Moodle may have.
 const LIMIT: Limit = Limit { what: "a list of students", size_mib: 32 };

@@ -9,7 +9,6 @@
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 
-use scores::{Scores, StudentRows};
 use system::Failure;
 
 use super::{ClassFolder, Export, is_number, student};
@@ -19,6 +18,8 @@ use crate::model::Platform;
 use crate::submissions::walk::Location;
 use crate::submissions::{short_list, shown};
 use crate::times;
+
+use scores::{Scores, StudentRows};
 
 mod head;
 mod scores;

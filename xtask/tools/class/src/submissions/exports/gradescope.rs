@@ -7,7 +7,6 @@ use std::ffi::OsStr;
 use chrono::{DateTime, SecondsFormat};
 use intake::{Limit, excerpt};
 use system::Failure;
-use yaml::Node;
 
 use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
@@ -16,6 +15,8 @@ use crate::model::{Platform, Student};
 use crate::submissions::found::Found;
 use crate::submissions::walk::Location;
 use crate::submissions::{Refusal, shown};
+
+use yaml::Node;
 
 mod yaml;
 

@@ -38,8 +38,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "lamport_clock")]
-    pub const fn lamport_clock() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn lamport_clock() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("every_event_gets_its_stamp", 1),
             ("time_goes_on_at_every_node", 1),
             ("a_cause_comes_before_its_effect", 2),
@@ -49,8 +49,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "mutual_exclusion")]
-    pub const fn mutual_exclusion() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn mutual_exclusion() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("greetings_arrive", 1),
             ("one_node_is_inside_at_a_time", 2),
             ("a_free_lock_is_taken", 2),
@@ -64,8 +64,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "snapshot")]
-    pub const fn snapshot() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn snapshot() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("every_transfer_arrives", 1),
             ("a_snapshot_is_taken_once", 2),
             ("the_cut_is_consistent", 2),
@@ -79,8 +79,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "vector_clock")]
-    pub const fn vector_clock() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn vector_clock() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("every_event_gets_its_stamp", 1),
             ("comparing_is_right_for_all_vectors", 2),
             ("merging_gives_the_least_upper_bound", 2),

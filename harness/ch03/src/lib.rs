@@ -28,8 +28,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "causal_broadcast")]
-    pub const fn causal_broadcast() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn causal_broadcast() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("the_origin_delivers_at_once", 1),
             ("a_message_is_delivered_once", 1),
             ("messages_of_one_origin_keep_their_order", 2),
@@ -43,8 +43,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "exactly_once")]
-    pub const fn exactly_once() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn exactly_once() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_deposit_gets_a_receipt", 1),
             ("every_request_is_answered", 2),
             ("calm_weather_costs_few_messages", 2),
@@ -63,8 +63,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "gossip_broadcast")]
-    pub const fn gossip_broadcast() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn gossip_broadcast() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("every_value_reaches_every_node", 1),
             ("a_value_is_delivered_once", 1),
             ("what_was_lost_is_repaired", 2),
@@ -78,8 +78,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "total_order")]
-    pub const fn total_order() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn total_order() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("every_addressee_delivers_in_time", 1),
             ("only_participants_exchange_messages", 1),
             ("two_nodes_agree_on_the_order", 2),

@@ -29,8 +29,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "dynamo_quorum")]
-    pub const fn dynamo_quorum() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn dynamo_quorum() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("answers_fit_their_requests", 1),
             ("without_faults_a_get_covers_every_put", 1),
             ("replaced_values_do_not_return", 2),
@@ -46,8 +46,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "lost_disk")]
-    pub const fn lost_disk() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn lost_disk() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("the_value_outlives_every_disk", 1),
             ("intact_nodes_answer_in_time", 1),
             ("no_read_misses_a_finished_write", 2),
@@ -64,8 +64,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "primary_backup")]
-    pub const fn primary_backup() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn primary_backup() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_primary_without_a_backup_serves_alone", 1),
             ("a_primary_with_a_backup_serves", 2),
             ("a_new_view_serves_in_time", 3),
@@ -80,8 +80,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "quorum_register")]
-    pub const fn quorum_register() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn quorum_register() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_read_returns_what_was_written_last", 1),
             ("less_than_a_majority_decides_nothing", 1),
             ("without_faults_each_request_gets_one_answer", 1),

@@ -32,8 +32,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "counters")]
-    pub const fn counters() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn counters() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_growing_counter_counts_what_it_knows", 1),
             ("a_counter_counts_what_it_knows_up_and_down", 2),
             ("joining_keeps_its_three_laws", 2),
@@ -46,8 +46,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "or_set")]
-    pub const fn or_set() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn or_set() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("an_addition_wins_over_a_removal_that_did_not_know_it", 1),
             ("what_was_removed_can_be_added_again", 1),
             ("what_is_removed_is_gone_from_every_copy_that_hears_of_it", 2),
@@ -62,8 +62,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "sequence_crdt")]
-    pub const fn sequence_crdt() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn sequence_crdt() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("an_edit_shows_at_once", 1),
             ("no_character_is_lost_or_comes_back", 2),
             ("characters_keep_their_order", 3),

@@ -36,8 +36,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "change_feed")]
-    pub const fn change_feed() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn change_feed() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("every_change_arrives_once_and_in_order", 1),
             ("every_change_arrives_in_time", 1),
             ("the_earlier_promises_hold_through_faults", 2),
@@ -53,8 +53,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "membership_change")]
-    pub const fn membership_change() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn membership_change() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_leader_is_elected_and_stays", 1),
             ("a_new_leader_follows_a_lost_one", 1),
             ("a_command_is_applied_by_every_member", 1),
@@ -76,8 +76,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "paxos")]
-    pub const fn paxos() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn paxos() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_minority_decides_nothing", 1),
             ("only_a_proposed_value_is_decided", 1),
             ("a_single_request_is_answered", 1),
@@ -93,8 +93,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "raft")]
-    pub const fn raft() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn raft() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_leader_is_elected_and_stays", 1),
             ("a_leader_has_the_votes_of_a_majority", 1),
             ("a_term_has_one_leader", 1),
@@ -123,8 +123,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "raft_snapshot")]
-    pub const fn raft_snapshot() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn raft_snapshot() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_leader_is_elected_and_stays", 1),
             ("a_new_leader_follows_a_lost_one", 1),
             ("a_command_is_applied_by_every_node", 1),
@@ -146,8 +146,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "replicated_kv")]
-    pub const fn replicated_kv() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn replicated_kv() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_read_returns_what_was_written", 1),
             ("who_does_not_lead_says_so", 1),
             ("all_replicas_are_alike", 2),

@@ -19,8 +19,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "shard_migration")]
-    pub const fn shard_migration() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn shard_migration() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_read_returns_what_was_written", 1),
             ("who_does_not_serve_says_so", 1),
             ("a_request_takes_effect_once", 2),

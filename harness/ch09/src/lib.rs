@@ -21,8 +21,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "saga")]
-    pub const fn saga() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn saga() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_trip_is_booked_leg_by_leg", 1),
             ("a_trip_is_booked_unless_a_service_refuses", 2),
             ("legs_are_booked_in_order_and_cancelled_in_reverse", 2),
@@ -39,8 +39,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "snapshot_isolation")]
-    pub const fn snapshot_isolation() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn snapshot_isolation() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_transaction_reads_what_was_committed_before", 1),
             ("nobody_sees_half_a_transaction", 2),
             ("readers_wait_only_for_who_began_earlier", 2),
@@ -58,8 +58,8 @@ mod stages_of {
         ])
     }
     #[cfg(feature = "two_phase_commit")]
-    pub const fn two_phase_commit() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn two_phase_commit() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_transfer_that_nobody_refuses_is_committed", 1),
             ("one_refusal_aborts_it_everywhere", 1),
             ("a_missing_vote_aborts_it_in_time", 2),

@@ -26,8 +26,8 @@ harness::chapter! { $crate;
 #[rustfmt::skip]
 mod stages_of {
     #[cfg(feature = "coherent_store")]
-    pub const fn coherent_store() -> tell::short_run::Stages {
-        tell::short_run::Stages::new(&[
+    pub const fn coherent_store() -> harness::processes::Stages {
+        harness::processes::Stages::new(&[
             ("a_transaction_reads_what_was_appended", 1),
             ("one_group_looks_like_one_machine", 2),
             ("one_group_needs_no_other", 2),

@@ -11,12 +11,12 @@ use std::fmt;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{
-    self, Allow, Entry, Fact, Menu, Playground, Run, Shrinking, Step, Tally, TimedFact, Workload,
+    self, Allow, Entry, Fact, Menu, Playground, Run, Shrinking, Stages, Step, Tally, TimedFact, Workload,
 };
 use harness::simulation::n;
 use serde::Serialize;
 use sim::{Fault, Protocol};
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Answer, LATEST_MS, Request};
 

@@ -6,11 +6,11 @@ use std::ops::Range;
 
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use harness::{NodeId, Random};
 use rand::RngExt;
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Event, MAX_CRASHES, MAX_RUN_MS, Request, Vector};

@@ -5,12 +5,14 @@ use std::convert::Infallible;
 use std::ops::Range;
 use std::{fmt, iter};
 
-use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
+use harness::processes::{
+    Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, TimedFact, Workload,
+};
 use harness::{Either, NodeId};
 use serde::Serialize;
 use sim::picture::Part;
 use sim::{Protocol, Tone};
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::ANSWERS_SURVIVE;
 use super::contract::{

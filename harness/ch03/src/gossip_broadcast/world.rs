@@ -4,10 +4,10 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use serde::Serialize;
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::VALUES_SURVIVE;
 use super::contract::{Aim, Answer, Config, MAX_CRASHES, MAX_MESSAGES, MAX_VALUES, Request};

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use serde::Serialize;
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Delivered, LATE_MS, MAX_MESSAGES, Multicast, names};
 

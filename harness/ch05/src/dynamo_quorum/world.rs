@@ -5,11 +5,11 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use harness::simulation::n;
 use serde::Serialize;
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Answer, Config, DELAY_MS, Key, Operation, Outcome, Request, RequestId, Value};
 

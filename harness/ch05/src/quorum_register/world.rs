@@ -6,9 +6,9 @@ use harness::NodeId;
 use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Answer, Config, Operation, Outcome, Request, RequestId};
 use super::contract::{MAX_CRASHES, MAX_PAUSE_MS, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S};

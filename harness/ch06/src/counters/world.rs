@@ -7,10 +7,10 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Answer, GrowOnly, MAX_CHANGES, MAX_CRASHES, Request, UpAndDown};
 use crate::joins::{self, Abridge, Outcome};

@@ -9,10 +9,9 @@ use std::sync::LazyLock;
 
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
-use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
-use tell::short_run::Stages;
 
 use super::contract::{Answer, MAX_CRASHES, Name, ObservedRemove, Request, listed};
 use crate::joins::{self, Abridge, Outcome};

@@ -7,11 +7,13 @@
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{
+    Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, Shrinking, Stages, Step, Workload,
+};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Done, Edit, MAX_DELAY_MS, MAX_REQUESTS, Request};
 

@@ -1,9 +1,9 @@
 //! Connects the learner's Paxos nodes to the simulator: their types, the limits of a run, and the playground.
 
 use harness::NodeId;
-use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Decided, MAX_CRASHES, MAX_MESSAGES, MORE_MESSAGES_A_SECOND, Propose, Value};
 

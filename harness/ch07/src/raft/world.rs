@@ -10,12 +10,11 @@ use std::fmt;
 
 use explore::Violation;
 use harness::NodeId;
-use harness::processes::{Fact, History, Playground, Run, Schedule, Shrinking, Step, TimedFact, Workload};
+use harness::processes::{Fact, History, Playground, Run, Schedule, Shrinking, Stages, Step, TimedFact, Workload};
 use runtime::panics;
 use serde::{Deserialize, Serialize};
 use sim::picture::{Cell, Colour, Part};
 use sim::{Protocol, Tone};
-use tell::short_run::Stages;
 
 pub use self::invariant::Invariant;
 pub use self::log::{Log, LogSummary};

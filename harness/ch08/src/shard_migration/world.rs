@@ -13,7 +13,8 @@ use std::ops::Range;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{
-    Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Shrinking, Step, Who, Workload,
+    Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Who,
+    Workload,
 };
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
@@ -21,7 +22,6 @@ use sim::picture::Part;
 use sim::{Protocol, Tone};
 use store::retrying::{self, RETRY_MS, Reply, RetryingWorkload};
 use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
-use tell::short_run::Stages;
 
 use super::contract::{Answer, Input, LATE_MS, Outcome, PATIENCE_MS, ShardMigration};
 

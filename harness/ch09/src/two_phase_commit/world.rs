@@ -8,7 +8,7 @@ use std::convert::Infallible;
 use std::fmt;
 
 use harness::processes::{
-    Act, Aimed, Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload,
+    Act, Aimed, Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload,
 };
 use harness::simulation::n;
 use harness::{Either, NodeId};
@@ -16,7 +16,6 @@ use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Fault, Protocol, Tone};
-use tell::short_run::Stages;
 
 use super::contract::{Answer, Branch, LAST_HEAL_MS, MAX_CRASHES, MESSAGE_LIFE_MS, Posting, Transfer};
 

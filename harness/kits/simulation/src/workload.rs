@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use harness::processes::{Fact, History, Run, Schedule, Shrinking, Step, Tally, TimedFact, Workload};
+use harness::processes::{Fact, History, Run, Schedule, Shrinking, Stages, Step, Tally, TimedFact, Workload};
 use sim::NodeId;
-use tell::short_run::Stages;
 
 use crate::system::{Handle, Mode, Own, System};
 use crate::value::Request;

@@ -232,8 +232,8 @@ fn stages(root: &Path, chapter: &Chapter) -> String {
 fn stages_function(exercise: &Exercise) -> String {
     let id = &exercise.id;
     let mut text = format!("    #[cfg(feature = \"{id}\")]\n");
-    let _ = writeln!(text, "    pub const fn {id}() -> harness::short_run::Stages {{");
-    text += "        harness::short_run::Stages::new(&[\n";
+    let _ = writeln!(text, "    pub const fn {id}() -> harness::processes::Stages {{");
+    text += "        harness::processes::Stages::new(&[\n";
     for stage in exercise.staged() {
         for check in stage.checks() {
             let _ = writeln!(text, "            ({:?}, {}),", check.name, stage.number);

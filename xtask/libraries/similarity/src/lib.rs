@@ -31,7 +31,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
 
 use serde::{Deserialize, Serialize};
-use supervise::grade::{cores, parallel};
+use system::threads::{cores, parallel};
 
 use self::fingerprint::{Fingerprint, grams, winnow};
 use self::index::Index;

@@ -37,7 +37,7 @@ pub mod ungraded;
 
 use deep::DeepCheck;
 use first_look::FirstLook;
-pub use jobs::{cores, misbuilt, parallel, run_all};
+pub use jobs::{misbuilt, run_all};
 use read::{Chapters, Entry};
 pub use request::{PIPE_COLUMNS, Request, drawing_width};
 pub use results::{result_with_checks, result_without_checks, stages};

@@ -17,6 +17,7 @@ pub mod processor;
 pub mod settings;
 pub mod shell;
 pub mod stdout;
+pub mod threads;
 pub mod web_address;
 pub mod words;
 pub mod wrap;

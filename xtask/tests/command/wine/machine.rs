@@ -17,7 +17,8 @@ const TARGET: &str = "x86_64-pc-windows-gnu";
 const C_COMPILER: &str = "x86_64-w64-mingw32-gcc";
 
 /// Optimising these packages takes longer than all checks that run on the machine.
-const UNOPTIMISED: [&str; 7] = ["tokio", "proptest", "check", "explore", "render", "harness", "ch02"];
+const UNOPTIMISED: [&str; 10] =
+    ["tokio", "proptest", "check", "explore", "render", "runtime", "worlds", "exercise", "steering", "ch02"];
 
 /// The machine. Its processes end with this value.
 pub struct Machine {

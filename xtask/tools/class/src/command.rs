@@ -12,7 +12,7 @@ use std::thread;
 use clap::Parser;
 use course::checkout;
 use spreadsheet::text::CodePage;
-use supervise::grade;
+use system::threads;
 use system::{Failure, interrupt, shell};
 
 use crate::backend::{Backend, Class, PreparedGrader, ReportData};
@@ -385,7 +385,7 @@ fn print_resume_summary(args: &GradeArgs, folder: &Path, kept: &EarlierResults, 
 
 /// More jobs than cores make each of them slower, and nothing faster.
 fn warn_about_jobs(jobs: Option<NonZeroUsize>) {
-    let cores = grade::cores();
+    let cores = threads::cores();
     if let Some(jobs) = jobs.filter(|jobs| jobs.get() > cores) {
         eprintln!(
             "note: {jobs} jobs on {cores} cores: each takes longer, and needs its memory for longer. --jobs {cores} is as fast."

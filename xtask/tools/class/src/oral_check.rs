@@ -5,10 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{fs, io, thread};
 
 use course::{Context, playable, target};
-use supervise::grade;
 use system::files::{cannot_write, create_private_folder, write_privately};
 use system::meter::Meter;
 use system::printed::sanitize;
+use system::threads;
 use system::{Failure, interrupt};
 
 use crate::assignment::{AssignedExercise, Assignment};
@@ -55,7 +55,7 @@ impl Check {
         let meter = Meter::new();
         let done = AtomicUsize::new(0);
         meter.begin_step(&format!("playing the code of {}", submissions(class.len())));
-        let students = grade::parallel(workers, class, |submission| {
+        let students = threads::parallel(workers, class, |submission| {
             let student = self.student(judges, submission);
             meter.detail(format!("{} done", done.fetch_add(1, Ordering::Relaxed) + 1));
             student

@@ -16,11 +16,10 @@ use author::prove::announce;
 use class::grader::Judges;
 use class::toolchain::Toolchain;
 use course::Context;
-use supervise::grade::cores;
+use sample::{Sample, Timed};
 use system::Failure;
 use system::meter::Meter;
-
-use sample::{Sample, Timed};
+use system::threads::cores;
 
 mod sample;
 

@@ -13,9 +13,10 @@ use class::grader::{Allowance, Judges};
 use class::work::Code;
 use course::target::Wanted;
 use course::{Chapter, Context, Exercise, ExerciseKind, SYLLABUSES, syllabus};
-use supervise::{Outcome, grade};
+use supervise::Outcome;
 use system::Failure;
 use system::meter::Meter;
+use system::threads;
 
 /// The result of grading the specimens.
 #[derive(Debug, Default)]
@@ -207,7 +208,7 @@ fn grade_specimens(
         on_graded(collection.exercise, specimen, &fate, used);
         Ok(((name.clone(), fate), (name.clone(), used)))
     };
-    grade::parallel(grade::cores(), &specimens, named).into_iter().collect()
+    threads::parallel(threads::cores(), &specimens, named).into_iter().collect()
 }
 
 /// A mutant runs only the check that should catch it. All other specimens run their own lists.

@@ -5,13 +5,12 @@ pub mod links;
 
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
+use links::Observed;
 use sim::Protocol;
-use tell::short_run::{self, Stages};
+use tell::short_run;
 
 use super::contract::{Account, MAX_RUN_MS, Request, Transfer};
-
-use links::Observed;
 
 /// The types of this contract.
 pub struct Banking;

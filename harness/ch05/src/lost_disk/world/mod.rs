@@ -5,19 +5,17 @@ pub mod budget;
 pub mod health;
 mod short_runs;
 
+use budget::Usage;
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
 use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Scope};
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use sim::Protocol;
-use tell::short_run::Stages;
 
 use super::contract::{Answer, Config, MAX_CRASHES, MAX_LOST_DISKS, MAX_PAUSE_MS, Operation, Request, RequestId};
 use crate::quorum_register::world::{Registering, given, wanted};
-
-use budget::Usage;
 
 /// The range of `round_trip_ms` in a node's configuration.
 pub const MIN_ROUND_TRIP_MS: u64 = 10;

@@ -17,14 +17,13 @@ use check::objects::{Map, MapInput, MapOutput};
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{Entry, Fact, History, Schedule, Shrinking, Step, Tally, TimedFact, Workload};
+use harness::processes::{Entry, Fact, History, Schedule, Shrinking, Stages, Step, Tally, TimedFact, Workload};
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
 use store::retrying::{ClientStates, RETRY_MS, Reply, RetryingWorkload};
 use store::{Operation, Request, RequestId};
-use tell::short_run::Stages;
 
 use super::contract::{ANSWER_MS, Answer, Input, Outcome, READY_MS, View};
 

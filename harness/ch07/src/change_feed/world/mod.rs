@@ -17,19 +17,17 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{
-    Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Tally, TimedFact, Workload,
+    Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Tally, TimedFact, Workload,
 };
 use harness::simulation::{Timeline, n};
+use protocol::{AMPLE_CREDIT, Input, Output, Place, View, describe_watch};
 use serde::Serialize;
 use shared_log::Group;
 use sim::Protocol;
 use sim::choice::mix;
 use sim::picture::{Cell, Colour, Part};
-use tell::short_run::Stages;
 
 use super::contract::{Change, Command, Config, Event, Request, Revision};
-
-use protocol::{AMPLE_CREDIT, Input, Output, Place, View, describe_watch};
 
 /// The length of a value that a story can show.
 pub const SHORT_BYTES: usize = 2;

@@ -9,11 +9,10 @@ mod short_runs;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{Fact, History, Run, Schedule, Shrinking, Step, TimedFact, Workload};
+use harness::processes::{Fact, History, Run, Schedule, Shrinking, Stages, Step, TimedFact, Workload};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
-use tell::short_run::Stages;
 
 use super::contract::{Config, Content, Members, MembershipChange, Request};
 use crate::raft::names;

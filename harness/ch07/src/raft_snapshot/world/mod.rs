@@ -10,12 +10,11 @@ pub mod playground;
 use std::fmt;
 
 use harness::NodeId;
-use harness::processes::{History, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{History, Run, Schedule, Shrinking, Stages, Step, Workload};
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
-use tell::short_run::Stages;
 
 use super::contract::{Bytes, RaftSnapshot};
 use crate::raft::names;

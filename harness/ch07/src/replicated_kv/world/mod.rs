@@ -17,7 +17,8 @@ use check::objects::quoted_key;
 use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope};
-use harness::processes::{Act, Aimed, Entry, History, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Act, Aimed, Entry, History, Run, Schedule, Shrinking, Stages, Step, Workload};
+use raft_log::Election;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
 use shared_log::{Config, Either, Group, Index, Node};
@@ -25,11 +26,8 @@ use sim::picture::{Colour, Part};
 use sim::{Protocol, Tone};
 use store::retrying::{self, Reply, RetryingWorkload};
 use store::{Operation, Request, RequestId, Short};
-use tell::short_run::Stages;
 
 use super::contract::{Answer, Outcome, PATIENCE_MS, ReplicatedKv};
-
-use raft_log::Election;
 
 /// The learner's file with the store, which a failure names if the store is to blame and not the log.
 pub const STORE_FILE: &str = "replicated_kv.rs";

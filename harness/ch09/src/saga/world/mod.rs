@@ -10,18 +10,16 @@ use std::borrow::Cow;
 use std::convert::Infallible;
 use std::fmt;
 
-use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
 use harness::{Either, NodeId};
+use journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
+use route::{Route, leg};
 use serde::Serialize;
 use sim::picture::{Cell, Part};
 use sim::{Fault, Protocol, Tone};
-use tell::short_run::Stages;
 
 use super::calls::{Action, Outage};
 use super::contract::{Answer, FAULTS_END_MS, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
-
-use journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
-use route::{Route, leg};
 
 /// Names the types of this contract for the simulator. In each `Either`, `First` is the coordinator's and `Second` a
 /// guard's.

@@ -10,15 +10,13 @@ pub mod values;
 
 use std::convert::Infallible;
 
-use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Step, Workload};
-use harness::{Either, NodeId};
-use render::explain::plural;
-use sim::Protocol;
-use tell::short_run::Stages;
-
 use clients::{ClientRequest, Fate, Report, X, Y, reader, writer};
 use coordinators::Config;
+use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Shrinking, Stages, Step, Workload};
+use harness::{Either, NodeId};
 use messages::Call;
+use render::explain::plural;
+use sim::Protocol;
 
 /// Names the types of this contract for the simulator. In each `Either`, `First` belongs to the coordinators' node and
 /// `Second` to a shard.

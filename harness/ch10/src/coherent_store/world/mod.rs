@@ -18,7 +18,7 @@ use std::fmt;
 use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
-use harness::processes::{Entry, History, Run, Schedule, Shrinking, Step, Workload};
+use harness::processes::{Entry, History, Run, Schedule, Shrinking, Stages, Step, Workload};
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
@@ -27,7 +27,6 @@ use sim::picture::{Colour, Part};
 use sim::{Protocol, Tone};
 use store::retrying::{self, Reply, RetryingWorkload};
 use store::{RequestId, SHARDS, Shard};
-use tell::short_run::Stages;
 
 use super::contract::{
     Answer, Assignment, CLIENT_MESSAGES, Cluster, CoherentStore, Operation, Outcome, PATIENCE_MS, Request,

@@ -108,4 +108,5 @@ pub use schedule_builder::{Limited, Limits, ScheduleBuilder, WALL_START_MS};
 pub use scripted::Scripted;
 pub use shrinking::Shrinking;
 pub use steered::Steerable;
+pub use tell::short_run::Stages;
 pub use workload::{History, Rest, Scenarios, Schedule, Sends, Step, Workload};

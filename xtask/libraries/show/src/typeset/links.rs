@@ -41,7 +41,8 @@ impl File {
         let folders = match first.as_str() {
             "crate" => vec![format!("{}/src/", self.path.split("/src/").next().unwrap_or_default())],
             "super" => vec![format!("{}/", self.path.rsplit_once('/').unwrap_or_default().0)],
-            "harness" => vec!["harness/src/".to_owned(), library::folder("sim")],
+            // It only exports what the engine declares.
+            "harness" => vec!["harness/engine/".to_owned()],
             name => vec![library::folder(name)],
         };
         folders.iter().any(|folder| other.starts_with(folder))

@@ -18,8 +18,9 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
-use supervise::{grade, own_time};
+use supervise::own_time;
 use system::stdout;
+use system::threads;
 
 use super::tally::{Skip, Tally};
 use crate::journal::{Journal, Passed};
@@ -76,7 +77,7 @@ pub(super) fn run_all(programs: Vec<Program>, folder: &Path, journal: &Journal) 
         resume(&mut program.lock().expect("each is run once"), &skips, journal)
     };
     let mut sum = Tally::default();
-    for tally in grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run) {
+    for tally in threads::parallel(threads::cores() + SPARE_PROGRAMS, &programs, run) {
         sum += tally;
     }
     sum

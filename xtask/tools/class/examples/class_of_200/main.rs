@@ -45,8 +45,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
-use supervise::grade::cores;
 use system::Failure;
+use system::threads::cores;
 
 /// Measure how a class is graded
 #[derive(Debug, Parser)]

@@ -20,7 +20,8 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
 const RUSTUP: &str = r#"mkdir -p "$CARGO_HOME/bin" && ln -s "$RUST/bin/cargo" "$RUST/bin/rustc" "$CARGO_HOME/bin""#;
 
 /// Optimising these packages takes longer than grading one solution without it.
-const UNOPTIMISED: [&str; 7] = ["tokio", "proptest", "check", "explore", "render", "harness", "ch02"];
+const UNOPTIMISED: [&str; 10] =
+    ["tokio", "proptest", "check", "explore", "render", "runtime", "worlds", "exercise", "steering", "ch02"];
 
 /// The files of a container.
 struct Image {

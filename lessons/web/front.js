@@ -1,4 +1,4 @@
-// Writes the reader's progress into the map of the first page. builder/src/frame gives it the chapters and their
+// Writes the reader's progress into the map of the first page. xtask/tools/book/src/frame gives it the chapters and their
 // puzzles.
 "use strict";
 

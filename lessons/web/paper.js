@@ -1,7 +1,7 @@
 // Gets a page ready for printing. paper.css has the styles.
 //
 // The page with the whole book also becomes an edition for paper: all of the book, or with `?chapters` in its address
-// only the chapters and the glossary. builder/src/frame/whole_book.rs writes its sections, and `book --pdf` supplies
+// only the chapters and the glossary. xtask/tools/book/src/frame/whole_book.rs writes its sections, and `book --pdf` supplies
 // the page numbers.
 "use strict";
 

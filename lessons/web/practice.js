@@ -1,4 +1,4 @@
-// Sets the problems under "Practice". builder/src/practice.rs writes a script for each chapter, which calls
+// Sets the problems under "Practice". xtask/tools/book/src/practice.rs writes a script for each chapter, which calls
 // `Practice.mount`.
 "use strict";
 

@@ -154,7 +154,7 @@ const SlideKinds = (() => {
     return [{ element, steps: 0, show() {}, answers: () => [] }];
   }
 
-  // The puzzle of a lecture's slide, as builder/src/nodes describes it; nothing where its nodes can't run.
+  // The puzzle of a lecture's slide, as xtask/tools/book/src/nodes describes it; nothing where its nodes can't run.
   async function puzzleOf(element) {
     const figure = element.querySelector("figure[data-puzzle]");
     if (!figure || location.protocol === "file:") return undefined;
@@ -172,7 +172,7 @@ const SlideKinds = (() => {
       make("p", {}, make("b", {}, "The right code: "), ...prose(right)));
   }
 
-  // At step 0 the class plays, and the further steps are those of the solution. builder/src/nodes/page/slide.js is the
+  // At step 0 the class plays, and the further steps are those of the solution. xtask/tools/book/src/nodes/page/slide.js is the
   // other side: it reads the figure's `data-step`, and is told to look at it again by an event.
   function ofPuzzle(element, puzzle) {
     const [slide] = ofLiveFigure(element);

@@ -1,4 +1,4 @@
-// Presents slides of 1280 by 720 pixels, scaled to the window. On the page of a lecture, builder/src/lectures has
+// Presents slides of 1280 by 720 pixels, scaled to the window. On the page of a lecture, xtask/tools/book/src/lectures has
 // written them. On any other page, an example, a figure or a puzzle becomes one slide: `PAGE.html?slide=ID`.
 //
 // slide-kinds.js has the steps of each kind of slide, slide-text.js fits text, and slide-notes.js has the notes.

@@ -27,7 +27,7 @@
 //! writing: 20 to 40 ms in `watch`, and 200 ms in rustlings. So the ratio to `rustlings run`, which does not wait,
 //! is the stricter one.
 //!
-//! An unoptimised `harness` would save 15 CPU seconds of the first verdict, but would slow each save.
+//! Not optimising `runtime`, `worlds`, `exercise` and `steering` would shorten the first build, but would slow each save.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

@@ -266,7 +266,7 @@ pub struct ReplayArgs {
     pub as_test: bool,
 }
 
-/// For a command that is a program of its own: only that program knows what can be asked. See [`crate::handover`].
+/// For a command that is a program of its own: only that program knows what can be asked. See [`build::handover`].
 #[derive(Clone, Debug, Default, Args)]
 pub struct PassedOn {
     /// Passed on as they are

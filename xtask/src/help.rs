@@ -1,4 +1,4 @@
-//! The help of the commands that are [programs of their own](crate::handover).
+//! The help of the commands that are [programs of their own](build::handover).
 //!
 //! Nobody should wait for the compiler to read it, and the programs' clap definitions would lengthen the first build of
 //! this crate. So the folder `help` has what each program prints. A test of each program compares the two, and writes

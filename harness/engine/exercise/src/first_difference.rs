@@ -12,6 +12,7 @@ use super::definition::Exercise;
 
 /// A story of a mutant, as a screen has shown it.
 pub struct ShownStory<'a> {
+    /// The token of the run that the story tells.
     pub token: &'a Token,
     /// How many columns the diagram had room for.
     pub width: usize,

@@ -4,7 +4,7 @@
 //! have no verbs: those of a search, those with triggered faults, and those without nodes. Their test
 //! [replays](super::assert_replay) the token.
 //!
-//! The term *verb* is defined in `simulation/mod.rs`.
+//! The term *verb* is defined in `lib.rs`.
 
 use exercise::{Exercise, play};
 use explore::{RunId, Token};

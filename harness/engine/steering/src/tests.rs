@@ -3,7 +3,7 @@
 //!
 //! `sim::<true>()` has three correct nodes, and those of `sim::<false>()` lose their count in a crash.
 //!
-//! The term *verb* is defined in `simulation/mod.rs`.
+//! The term *verb* is defined in `lib.rs`.
 
 mod isolation;
 mod lost_disks;

@@ -1,6 +1,6 @@
 //! Faults and requests that are planned for a given time. Each verb of [`At`] makes one entry of a schedule.
 //!
-//! The term *verb* is defined in `simulation/mod.rs`.
+//! The term *verb* is defined in `lib.rs`.
 
 use std::marker::PhantomData;
 

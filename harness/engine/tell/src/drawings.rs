@@ -34,14 +34,18 @@ pub fn passing_run(trace: &Trace, width: usize) -> Text {
 
 /// A failure, and what its text speaks of.
 pub struct Subject<'a> {
+    /// The violation that the story explains.
     pub violation: &'a Violation,
+    /// The events of the failing run.
     pub trace: &'a Trace,
     mentions: Mentions,
     faults: Vec<EventId>,
+    /// Another invariant that the run breaks. It gets a note, and a mark among the steps.
     pub breach: Option<&'a OtherBreach>,
 }
 
 impl<'a> Subject<'a> {
+    /// Collects what the violation mentions, and the faults up to its focus.
     pub fn of(violation: &'a Violation, failure: &'a Failure) -> Self {
         let trace = &failure.trace;
         let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));

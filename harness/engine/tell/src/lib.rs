@@ -64,7 +64,9 @@ pub const RUNS_TO_THE_END: &str = "your_code_runs_to_the_end";
 
 /// The result of running a check.
 pub struct CheckRun {
+    /// Whether the promise holds, or how it has failed.
     pub finding: Finding,
+    /// How many runs were made.
     pub schedules: u64,
     /// The promise that has drawn and judged the run, if that may be another than the check that it counts for.
     pub promise: Option<&'static str>,
@@ -78,10 +80,12 @@ pub struct CheckRun {
     pub difference: Option<Violation>,
     /// The token to show, if it is not spelled with the name of `promise`.
     pub token: Option<Token>,
+    /// Another invariant that the failing run breaks, which the story mentions.
     pub other_breach: Option<OtherBreach>,
 }
 
 impl CheckRun {
+    /// A result with only a finding and the number of its runs.
     pub fn of((finding, schedules): (Finding, u64)) -> Self {
         CheckRun {
             finding,

@@ -7,7 +7,7 @@
 //! An exercise takes part in one of two ways:
 //!
 //! - Values that a schedule holds are changed by
-//!   [`Workload::replace_odd_values`](worlds::processes::Workload::replace_odd_values), most often with [`replace`].
+//!   `worlds::processes::Workload::replace_odd_values`, most often with [`replace`].
 //! - Code that computes a value during the run asks whether plain values [are wanted](are_wanted).
 
 use std::cell::Cell;

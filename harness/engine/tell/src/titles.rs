@@ -14,7 +14,9 @@ pub struct ChapterTitles {
 /// The titles of one exercise's checks.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Titles {
+    /// The id of the exercise.
     pub exercise: &'static str,
+    /// The titles of its whole chapter, in which those of the exercise are looked up.
     pub chapter: ChapterTitles,
 }
 

@@ -44,7 +44,7 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the course's crates share.
 
-// A simulation becomes an ordinary exercise of the crate `harness`. The modules, from the bottom up:
+// A simulation becomes an ordinary exercise, as the crate `exercise` defines it. The modules, from the bottom up:
 //
 // - `value`: the user's values with their types erased, so that the engine is compiled once, and optimised.
 // - `state`: what a condition sees; `watchdog`: reports a handler that does not return.

@@ -22,13 +22,13 @@ use system::{editors, files};
 /// The environment variable with the fingerprint of the graded code.
 pub const TEXT_ENV: &str = "FAULTLINES_TEXT";
 
-/// The folders of the grading code, and of this command.
+/// The folders of the grading code, and of the command and its tools.
 const COURSE: [&str; 2] = ["harness", "xtask"];
 
 /// Folders of this name hold graded code, which is tracked by its text.
 const GRADED: [&str; 1] = ["specimens"];
 
-/// The sources of this command itself.
+/// The sources of the learner's command, with the libraries that it links.
 const COMMAND: [&str; 10] = [
     "xtask/src/",
     "xtask/libraries/build/src/",
@@ -83,7 +83,7 @@ pub fn touch_changed_files(context: &Context) -> bool {
     touch_changed_files_in(&context.root, &context.scratch().join("dates")) && checkout::is_where_built(&context.root)
 }
 
-/// Returns whether a source of this command got a new date. `record` is the file that is kept from one scan to the
+/// Returns whether a source of the command got a new date. `record` is the file that is kept from one scan to the
 /// next.
 fn touch_changed_files_in(root: &Path, record: &Path) -> bool {
     let before = Dates::load(record);
@@ -105,7 +105,7 @@ fn touch_changed_files_in(root: &Path, record: &Path) -> bool {
             Some(known) => known.clone(),
             None => Seen { stamp, text: progress::digest(root, std::slice::from_ref(&path), "") },
         };
-        // Without a record this command has built nothing yet. The bootstrap looks after the command's own sources.
+        // Without a record the command has built nothing yet. The bootstrap looks after the command's own sources.
         let scanned_at = before.as_ref().map(|before| before.scanned_at);
         if known.map(|known| &known.text) != Some(&seen.text)
             && scanned_at.is_some_and(|scanned_at| stamp.is_missed(scanned_at))

@@ -1,9 +1,11 @@
 //! Cargo, and whose mistake a compiler error is.
 //!
-//! The deep check of `watch` can only take a pass away. It reuses the program that has just passed
-//! (`supervise::grade::deep`). So it may be bounded by real time, and get further on one machine than on
-//! another. When a compiler needs the core, it ends its process and later begins that check again, because not every
-//! system can suspend a process.
+//! - [`compile`]: runs cargo; [`fresh`]: makes sure that the build matches the text on disk; [`programs`]: keeps the
+//!   programs of a run safe from other commands.
+//! - [`diagnostic`]: whose mistake an error is; [`advice`] and [`broken`]: what to do about it.
+//! - [`guest`] and [`sandbox`]: code from elsewhere; [`cluster`], [`project`] and [`modules`]: the programs for `run`,
+//!   for a project and for the book.
+//! - [`handover`]: builds a program of `xtask/tools` at its first use, and starts it.
 
 pub mod advice;
 pub mod broken;

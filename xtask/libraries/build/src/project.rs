@@ -14,7 +14,9 @@ use crate::programs::{BuildLock, Programs};
 /// The command that a program is for.
 #[derive(Clone, Copy)]
 pub enum Purpose {
+    /// `play`: the nodes in a simulation that a person steers.
     Play,
+    /// `run`: the nodes as real processes.
     Run,
 }
 

@@ -5,10 +5,13 @@ use serde::Deserialize;
 /// One `[[package]]` of a lock file.
 #[derive(Deserialize)]
 pub struct Package {
+    /// The name of the crate.
     pub name: String,
+    /// The exact version that is locked.
     pub version: String,
     /// `None` for a crate of the workspace.
     pub source: Option<String>,
+    /// Each is a name, followed by a version if the lock file has several of that name.
     #[serde(default)]
     pub dependencies: Vec<String>,
     /// The table as it is written, without a line break at its end.
@@ -29,6 +32,7 @@ pub fn sections(lock: &str) -> Vec<String> {
     lock.replace("\r\n", "\n").trim_end().split("\n\n").map(str::to_owned).collect()
 }
 
+/// The well-formed packages of a lock file, in its order.
 pub fn packages(lock: &str) -> Vec<Package> {
     sections(lock).iter().filter_map(|section| Package::parse(section)).collect()
 }

@@ -36,7 +36,7 @@ impl Context {
         Context { paint: Paint::plain(), ..self.clone() }
     }
 
-    /// Where this command keeps files that cargo may throw away.
+    /// Where the commands keep files that cargo may throw away.
     pub fn scratch(&self) -> PathBuf {
         let named = ["CARGO_TARGET_DIR", "CARGO_BUILD_TARGET_DIR"].into_iter().filter_map(env::var_os);
         let target = named.filter(|dir| !dir.is_empty()).map(PathBuf::from).next();

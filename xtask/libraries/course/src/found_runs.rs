@@ -22,10 +22,12 @@ pub struct FoundRuns {
 }
 
 impl FoundRuns {
+    /// Those of the exercise `id`, for its source as it is now.
     pub fn of(context: &Context, id: &str) -> Self {
         FoundRuns::of_source(&context.root, id, Sources::one(&context.root, &context.course, id))
     }
 
+    /// Those of the exercise `id` in the course at `root`. `source` is the fingerprint of its source.
     pub fn of_source(root: &Path, id: &str, source: String) -> Self {
         FoundRuns { root: root.to_owned(), path: root.join(FOLDER).join("found").join(format!("{id}.jsonl")), source }
     }

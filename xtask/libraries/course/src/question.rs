@@ -16,8 +16,10 @@ const CHOICES: RangeInclusive<usize> = 2..=9;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
+    /// What is asked.
     #[serde(deserialize_with = "showable")]
     pub text: String,
+    /// The choices, in the order of the file.
     #[serde(rename = "choice")]
     pub choices: Vec<AnswerOption>,
     /// The example whose run settles the question, as `ID/NAME`.
@@ -27,14 +29,17 @@ pub struct Question {
     pub example: Option<(String, Example)>,
 }
 
+/// One choice of a [`Question`].
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AnswerOption {
+    /// The choice as the learner reads it.
     #[serde(deserialize_with = "showable")]
     pub text: String,
     /// Why it is right, or wrong.
     #[serde(deserialize_with = "showable")]
     pub why: String,
+    /// Whether this is the one right choice.
     #[serde(default, rename = "right")]
     pub is_right: bool,
 }

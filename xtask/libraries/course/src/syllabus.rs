@@ -84,6 +84,7 @@ impl<'c> Syllabus<'c> {
         self.tasks().map(|task| &task.exercise.id).collect::<BTreeSet<_>>().len()
     }
 
+    /// The tasks of all weeks, in order.
     pub fn tasks(&self) -> impl Iterator<Item = &Task<'c>> {
         self.weeks.iter().flat_map(|week| &week.tasks)
     }

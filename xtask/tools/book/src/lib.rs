@@ -7,9 +7,9 @@
 //! - [`include`]: a page with everything that it includes, each line with the file it comes from
 //! - [`page`]: the anchors that a page offers, and the links and pictures that it asks for
 //! - [`boxes`]: its definitions, intuitions and pitfalls
-//! - [`course`]: `course.toml` and the book name the same chapters and exercises
+//! - [`agreement`]: `course.toml` and the book name the same chapters and exercises
 //! - [`check`]: all of it together
-//! - [`build`]: mdBook itself, with its warnings caught
+//! - [`mdbook`]: mdBook itself, with its warnings caught
 //! - `practice`: the problems under "Practice" in each chapter
 //! - `frame`: what is put around each built page, the page with the whole book, and the page for a wrong address
 //! - `lectures`: slides, made from a plan and the elements of the pages

@@ -1,7 +1,7 @@
 //! Grades a class of untrusted submissions, and reports in the formats that instructors' tools read.
 //!
 //! - [`cli`]: the command line; [`command`]: from there to an [`exit`] status; [`backend`]: the parts that the
-//!   commands use; [`course`]: those parts for this course.
+//!   commands use; [`course_backend`]: those parts for this course.
 //!
 //! What goes in:
 //!
@@ -17,7 +17,6 @@
 //! - [`run`]: grades many at a time; [`progress`]: shows how far the run is.
 //! - [`store`]: results on disk, for the next run to resume from; [`partition`] and [`merge`]: a class spread over
 //!   machines.
-//! - [`prove`]: for authors; checks that code gets the same verdict in a jail as in the checker's own process.
 //!
 //! What comes out:
 //!
@@ -31,7 +30,7 @@
 //! - [`plain`]: makes text from a submission safe to read.
 //! - [`formats`]: that result for people and for their tools; `destinations`: the paths that they may be written to.
 //! - [`pages`]: that report for a browser; `page_head`: recognises such a page.
-//! - [`similarity`]: which submissions are alike, and where.
+//! - the crate [`similarity`]: which submissions are alike, and where.
 //! - [`oral`]: instead of a result, a question for each student about a run of their own code; `oral_check`: the
 //!   command that writes those for a class.
 //!

@@ -1,7 +1,7 @@
 //! Checks that code gets the same verdict in a jail as in the checker's own process.
 //!
 //! ```text
-//! Usage: cargo run -p class --example prove -- [--mutants N] [--deep] [--beside-syllabuses] [--json] [--allow-unsandboxed] [EXERCISE…]
+//! Usage: cargo run -p jail_proof -- [--mutants N] [--deep] [--beside-syllabuses] [--json] [--allow-unsandboxed] [EXERCISE…]
 //! ```
 //!
 //! Grades a [`Sample`] of the specimens of `cargo xtask prove` as if they had been handed in, with N mutants (default: one)

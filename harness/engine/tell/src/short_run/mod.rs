@@ -4,7 +4,7 @@
 //! Shrinking a schedule leaves few faults, but still hundreds of events. Here the run is taken as a list of
 //! [calls](sim::calls) of handlers, and those are left out. A message that is left out is still on its way, and all
 //! nodes share one clock. A panic is shortened in every exercise with nodes. For broken
-//! invariants, an exercise asks for it with [`SHORT_RUNS`](worlds::processes::Workload::SHORT_RUNS).
+//! invariants, an exercise asks for it with `worlds::processes::Workload::SHORT_RUNS`.
 //!
 //! - `stages`: the stage of a check.
 //! - `script`: such a list; `shrink`: makes it shorter, with `edits`.
@@ -89,29 +89,36 @@ pub fn lower<'a, N: Copy + Ord + From<u16> + 'a>(numbers: impl IntoIterator<Item
 
 /// A run in which every step is needed to break an invariant, or to panic.
 pub struct ShortRun {
+    /// The nodes, and the calls that are left after shrinking.
     pub script: CallList,
     /// Its trace is inspected.
     pub breach: Breach,
+    /// The pauses of nodes without which the run would not fail.
     pub pauses: Vec<Pause>,
 }
 
 /// How a run has failed.
 #[derive(Clone, Copy)]
 pub enum Ending<'a> {
+    /// A rule has found this violation.
     Broken(&'a Violation),
+    /// The code under test has panicked.
     Panicked(&'a report::Panic),
 }
 
 /// A failure that may have a short run.
 pub struct Failed<'a> {
+    /// The violation or the panic.
     pub ending: Ending<'a>,
     /// The inspected trace of the run.
     pub trace: &'a Trace,
+    /// The stage of each check of the exercise.
     pub stages: Stages,
     /// The promises that hold in every run.
     pub invariants: Vec<&'static str>,
     /// The check that has failed, and the promise whose run it was. A test that judges all promises has neither.
     pub check: Option<&'a str>,
+    /// The promise whose run has failed; see `check`.
     pub promise: Option<&'a str>,
 }
 

@@ -13,6 +13,7 @@ use crate::titles::Titles;
 /// A broken invariant beside the one that a story is about.
 #[derive(Clone, Debug)]
 pub struct OtherBreach {
+    /// The event at which the invariant is broken.
     pub event: EventId,
     promise: &'static str,
     /// The stage whose check has that promise, if that is known.

@@ -10,10 +10,13 @@ use crate::short_run::other_breach::OtherBreach;
 /// The nodes of a run, the calls that are made, and what judges them.
 #[derive(Clone, Debug)]
 pub struct CallList {
+    /// The name and the configuration of each node.
     pub nodes: Vec<ScriptNode>,
+    /// The calls of handlers, in the order in which they are made.
     pub calls: Vec<Call>,
     /// The number of the stage whose contract has to allow the run.
     pub stage: usize,
+    /// The failure that the calls have to cause.
     pub goal: Goal,
     /// Whether the requests get smaller numbers.
     pub is_renumbered: bool,
@@ -50,8 +53,11 @@ pub struct Breach {
     pub starts: Vec<EventId>,
     /// It names its promise, unless it is a panic.
     pub violation: Violation,
+    /// The events of the run.
     pub trace: Trace,
+    /// The panic that has ended the run, if there was one.
     pub panic: Option<Panic>,
+    /// What the contract says about the run's messages and timers.
     pub terms: Terms,
     /// It is looked for only in a run with [`Detail::Story`].
     pub other: Option<OtherBreach>,
@@ -99,6 +105,7 @@ impl CallList {
         Some(CallList { nodes, calls, stage, goal, is_renumbered: false, punctual: Vec::new() })
     }
 
+    /// A copy of this list that makes other calls.
     pub fn with_calls(&self, calls: Vec<Call>) -> Self {
         let (nodes, goal, punctual) = (self.nodes.clone(), self.goal.clone(), self.punctual.clone());
         CallList { nodes, calls, goal, punctual, ..*self }

@@ -74,7 +74,7 @@ pub trait Cluster: Send + Sync + 'static {
 
     /// The schedule with one number made smaller, if it has that number. Correct code has to pass it too. Counts and
     /// values are lowered for every promise. Times and the number of nodes are lowered only for an
-    /// [invariant](exercise::table::Check::invariant), which holds under any allowed faults.
+    /// invariant (`exercise::table::Check::invariant`), which holds under any allowed faults.
     fn lowered(
         &self,
         _schedule: &Schedule<Self::Setup, Self::Entry>,

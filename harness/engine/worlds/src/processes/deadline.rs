@@ -29,7 +29,7 @@ use report::play::{Act, MAX_MS, Move};
 /// takes up to 10 ms, and a copy one more.
 const IN_FLIGHT_MS: u64 = 12;
 
-/// When a [rule](exercise::table::Check::eventually) judges a play, and under which moves its contract promises
+/// When a rule (`exercise::table::Check::eventually`) judges a play, and under which moves its contract promises
 /// anything.
 ///
 /// The rule is applied only if no link is down and no node is paused. A message that is still held back counts as lost.

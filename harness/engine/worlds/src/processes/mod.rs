@@ -5,7 +5,7 @@
 //! - `workload`: an exercise's clients ([`Workload`]), and the record of a run ([`History`]).
 //! - `history`: the methods with which rules read that record.
 //! - `data`: the digest of a schedule.
-//! - `script`: builds a schedule within the [`Limits`] of a contract ([`ScheduleBuilder`]).
+//! - `schedule_builder`: builds a schedule within the [`Limits`] of a contract ([`ScheduleBuilder`]).
 //! - [`variety`]: networks and wall clocks that every random schedule should draw, and other orders of values.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
 //! - [`ordinary`]: a steady stream of requests, two keys, an old request, and a last survivor.

@@ -128,7 +128,9 @@ pub trait Start {
 
 /// The result of a run with moves.
 pub struct Steered {
+    /// The events of the run.
     pub trace: Trace,
+    /// Which links are down, and from which event on.
     pub cuts: Vec<DownLinks>,
     /// The text of each move, without the time.
     pub words: Vec<String>,
@@ -136,6 +138,7 @@ pub struct Steered {
     pub effects: Vec<Result<u32, String>>,
     /// How far the run went, in microseconds.
     pub until_us: u64,
+    /// The panic that has ended the run, if there was one.
     pub panic: Option<Panic>,
     /// Why the world was stopped, as text.
     pub stopped: Option<String>,

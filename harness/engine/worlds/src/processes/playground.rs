@@ -63,7 +63,7 @@ pub struct DynPlayground<X: Workload> {
     pub advice: fn(&Schedule<X>, &report::play::Act, NodeId) -> Option<String>,
     /// See [`Playground::promises`].
     pub promises: Vec<(&'static str, DynRule<History<X>>)>,
-    /// Makes the node of a real cluster, in place of [`Exercise::with_node`](exercise::Exercise::with_node).
+    /// Makes the node of a real cluster, in place of `exercise::Exercise::with_node`.
     pub node: Option<Arc<dyn Fn() -> Box<dyn Service> + Send + Sync>>,
 }
 

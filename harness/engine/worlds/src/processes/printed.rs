@@ -1,9 +1,9 @@
-//! Prints a run as the Rust statements of a test that makes the same run with a [`Sim`](steering::Sim).
+//! Prints a run as the Rust statements of a test that makes the same run with a `steering::Sim`.
 //!
 //! Each entry of the schedule becomes `sim.at_ms(…).verb(…)`, and each move that a player has made becomes
 //! `sim.verb(…)`.
 //!
-//! The term *verb* is defined in `simulation/mod.rs`.
+//! The term *verb* is defined in the crate `steering`.
 
 use std::fmt::Error;
 
@@ -16,6 +16,7 @@ use crate::processes::{self, Aimed, Entry, Loss, NEVER_MS, Run, Schedule, Who, W
 
 /// A run whose requests and settings are Rust source.
 pub struct Printed {
+    /// Has printed the requests and settings, so it knows the names that the test has to import.
     pub printer: Printer,
     seed: u64,
     setup: Run<String>,

@@ -48,10 +48,12 @@ impl<A: Serialize, E: Serialize> Source<Either<Infallible, A>, E> {
 /// Prints values, and remembers the names that they need to have imported.
 #[derive(Default)]
 pub struct Printer {
+    /// The names to import, for everything that was printed so far.
     pub names: RefCell<BTreeSet<&'static str>>,
 }
 
 impl Printer {
+    /// The value as a Rust expression.
     pub fn print<T: Serialize + ?Sized>(&self, value: &T) -> Result<String, fmt::Error> {
         value.serialize(Value { printer: self, rust_type: type_name::<T>().trim_start_matches('&') })
     }

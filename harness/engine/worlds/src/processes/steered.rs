@@ -1,5 +1,5 @@
 //! Plays the schedules of [`Clients`] with a player's moves. The code that needs no protocol types is in
-//! [`exercise::play`].
+//! `exercise::play`.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -33,11 +33,15 @@ use crate::promise::world::Rule;
 
 /// Everything that a play needs of an exercise: its nodes, its promises, and the moves that it allows.
 pub struct Steerable<X: Workload> {
+    /// The world in which the moves are played.
     pub clients: Clients<X>,
+    /// The promises of the exercise, each with its rule and its runs.
     pub tests: Vec<Arc<PromiseTest<Clients<X>>>>,
     /// The runs with triggered faults of some of those promises.
     pub triggered: Vec<Arc<PromiseTest<TriggerWorld<Clients<X>>>>>,
+    /// How a play starts, what a player may do, and what is judged then.
     pub playground: DynPlayground<X>,
+    /// The promises that something happens in time after the last move, by name.
     pub deadlines: Vec<(&'static str, DeadlineRule<X>)>,
 }
 

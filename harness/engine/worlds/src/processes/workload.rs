@@ -34,7 +34,7 @@ pub type Scenarios<X> = Vec<Scenario<Run<<X as Workload>::Extra>, Entry<<X as Wo
 ///
 /// - [`Ask`](Workload::Ask), a request in a schedule, and [`step`](Workload::step), which hands it to a node;
 /// - [`Extra`](Workload::Extra), which is `()` unless a run has settings;
-/// - [`workload_defaults!(ASK_DATA, SOURCE, configs)`](crate::processes::workload_defaults), or its own
+/// - [`workload_defaults!(ASK_DATA, SOURCE, configs)`](crate::workload_defaults), or its own
 ///   [`configs`](Workload::configs) if the nodes have a configuration.
 ///
 /// Add [`DURABLE`](Workload::DURABLE) if the nodes have disks, and [`leader`](Workload::leader) if faults aim at a

@@ -1,5 +1,5 @@
-//! The runs of one promise in a world. An [exercise](exercise) is built from these parts, and exports the public
-//! ones.
+//! The runs of one promise in a world. The crate `exercise` builds an exercise from these parts, and exports those
+//! that an author needs.
 //!
 //! - `scenario`: runs at the limits of a contract, which come last; `world`: where runs are played.
 //! - `released`: the indices that runs were released with; `numbering`: which scenario has the run with an index.

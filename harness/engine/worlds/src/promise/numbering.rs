@@ -31,7 +31,7 @@ pub struct Generated {
 /// How many [`runs`] a scenario has in a normal check.
 pub struct Runs(pub u64);
 
-/// This many runs in a normal check. The scenario's generator gets a different [number](super::Draw::index) for each.
+/// This many runs in a normal check. The scenario's generator gets a different [number](super::scenario::Draw::index) for each.
 pub fn runs(count: u64) -> Runs {
     Runs(count)
 }
@@ -47,7 +47,9 @@ pub enum Depth {
 
 /// A scenario of a promise, without its generator.
 pub struct Row {
+    /// The name of the scenario.
     pub name: &'static str,
+    /// Whether a deep check gives it further runs.
     pub depth: Depth,
     /// The check that lists it.
     pub check: &'static str,
@@ -56,7 +58,7 @@ pub struct Row {
 }
 
 impl Row {
-    /// The indices that its name gives it. They lie above those of every [`Scenario`](super::Scenario).
+    /// The indices that its name gives it. They lie above those of every [`Scenario`](super::scenario::Scenario).
     fn block(&self) -> Range<u64> {
         let mut hash = Fnv::new();
         hash.bytes(self.name.as_bytes());

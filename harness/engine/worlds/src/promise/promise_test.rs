@@ -24,7 +24,7 @@ use super::world::{DynRule, World};
 /// The numbers of a failing schedule that shrinking may lower under any rule.
 pub const ALWAYS_LOWERABLE: [Quantity; 2] = [Quantity::Count, Quantity::Values];
 
-/// How many runs of a scenario decide whether its [further ones](super::check::Check::repeated_if) are made.
+/// How many runs of a scenario decide whether its further ones (`exercise::table::Check::repeated_if`) are made.
 const PILOT_RUNS: u64 = 16;
 
 /// A scenario at the limits of the contract. Its runs come last.
@@ -35,11 +35,15 @@ pub type Generator<W> = dyn Fn(&mut Draw) -> Schedule<<W as World>::Setup, <W as
 
 /// A promise and its scenarios, as the table of an exercise declares them.
 pub struct PromiseDefinition<W: World> {
+    /// The name of the promise.
     pub name: &'static str,
+    /// Judges the history of each run.
     pub rule: DynRule<W::History>,
     /// The evidence without which the check has no verdict.
     pub needs: &'static [&'static str],
+    /// The usual scenarios, each with the function that draws its schedules.
     pub scenarios: Vec<(Row, Box<Generator<W>>)>,
+    /// The scenarios at the limits of the contract, whose runs come last.
     pub extremes: Vec<Extreme<W>>,
     /// The indices that its runs had in earlier releases.
     pub released: Released,
@@ -49,8 +53,11 @@ pub struct PromiseDefinition<W: World> {
 
 /// A promise, together with the world in which its schedules are run.
 pub struct PromiseTest<W: World> {
+    /// The world, which all promises of the exercise share.
     pub world: Arc<W>,
+    /// The name of the promise.
     pub name: &'static str,
+    /// Judges the history of each run.
     pub rule: DynRule<W::History>,
     needs: &'static [&'static str],
     numbering: Numbering,
@@ -59,6 +66,7 @@ pub struct PromiseTest<W: World> {
     extremes: Vec<Extreme<W>>,
     /// The numbers that shrinking may lower.
     lowerable: Vec<Quantity>,
+    /// The rules of other promises that judge these runs too.
     pub invariants: Option<Invariants<W>>,
 }
 
@@ -110,6 +118,7 @@ impl<W: World> PromiseTest<W> {
         matches!(token.schedule, explore::RunId::Drawn { index, .. } if self.has_run(index))
     }
 
+    /// Whether a scenario, usual or extreme, draws a run with this index.
     pub fn has_run(&self, index: u64) -> bool {
         self.extreme_at(index).is_some() || self.numbering.scenario_at(index).is_some()
     }
@@ -119,6 +128,7 @@ impl<W: World> PromiseTest<W> {
         self.numbering.usual()
     }
 
+    /// Picks one of the [usual](Self::usual) runs at random, and draws its schedule with a new seed.
     pub fn draw_usual(&self, random: &mut Random) -> Schedule<W::Setup, W::Entry> {
         let usual = self.usual();
         let index = usual[random.random_range(0..usual.len() as u64) as usize];

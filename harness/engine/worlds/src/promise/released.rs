@@ -14,7 +14,7 @@
 //!
 //! - A normal check has the indices below `runs`. Tokens from deep checks have higher ones. Beyond its end, the `cycle`
 //!   repeats: here index 6 belongs to the same scenario as index 2.
-//! - A generator gets the index as [`Draw::index`](super::Draw::index), or the number after `=`. In a range, that
+//! - A generator gets the index as [`Draw::index`](super::scenario::Draw::index), or the number after `=`. In a range, that
 //!   number counts up. Each repetition of the cycle adds `step` to it.
 //! - Searches are listed in their order. Those that are not listed come after them.
 //!
@@ -29,6 +29,7 @@ pub(crate) type RunAt = Box<dyn Fn(u64) -> Option<(&'static str, u64)> + Send + 
 pub struct Released {
     /// How many of these runs a normal check has.
     pub runs: u64,
+    /// For an index, the name of the scenario that draws its run, and the number that the generator gets.
     pub run_at: RunAt,
     /// The names of the searches, in their order.
     pub searches: Vec<&'static str>,

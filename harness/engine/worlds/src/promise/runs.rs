@@ -8,9 +8,13 @@ use super::numbering::{Generated, Numbering};
 
 /// The result of running one scenario by itself.
 pub struct ScenarioProbe {
+    /// The name of the scenario.
     pub scenario: &'static str,
+    /// How many runs it has in a normal check.
     pub runs: u64,
+    /// Whether one of them has failed.
     pub fails: bool,
+    /// What has happened in them. It is empty for an extreme scenario.
     pub evidence: Evidence,
 }
 
@@ -58,6 +62,7 @@ pub trait PromiseRuns: Send + Sync {
     /// Makes the runs of each scenario, also after another one has failed.
     fn probe(&self, check: &str, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<ScenarioProbe>;
 
+    /// Makes the run that a token stands for, and judges it.
     fn replay(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError>;
 
     /// Whether a run that is cheaper than a replay shows that the promise is kept.
@@ -70,7 +75,9 @@ pub trait PromiseRuns: Send + Sync {
         None
     }
 
+    /// The runs of a normal check, for each generator.
     fn generated(&self) -> Vec<Generated>;
 
+    /// A fingerprint of the schedule that this seed and index draw; 0 if there is no such run.
     fn digest(&self, seed: u64, index: u64) -> u32;
 }

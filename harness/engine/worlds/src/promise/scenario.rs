@@ -36,13 +36,17 @@ type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>, WaitsIn<'_, S, E>) -> 
 /// A named generator of more runs for one promise. They come after everything else has found nothing, because their
 /// stories are longer. They give no evidence, and have no follow-ups.
 pub struct Scenario<S, E> {
+    /// The name of the promise whose rule judges the runs.
     pub promise: &'static str,
     /// The check that lists it.
     pub check: &'static str,
+    /// The name of the scenario.
     pub name: &'static str,
+    /// How many runs it has in a normal check.
     pub runs: u64,
     /// If set, the runs after the first few are made only if those have given this evidence.
     pub only_if: Option<&'static str>,
+    /// Draws the schedule of one run.
     pub draw: Box<Generator<S, E>>,
 }
 

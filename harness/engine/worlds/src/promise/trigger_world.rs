@@ -14,7 +14,9 @@ use super::world::World;
 /// An entry of such a schedule.
 #[derive(Clone, Debug)]
 pub enum EntryOrTrigger<E> {
+    /// A request or a fault of the underlying world.
     Entry(E),
+    /// A fault that waits for a message.
     Trigger(Trigger),
 }
 
@@ -59,7 +61,9 @@ pub type PlayWithTriggers<W> = fn(&W, Seed, &Schedule<W>, Vec<Trigger>, Detail) 
 
 /// The world `W`, with triggers.
 pub struct TriggerWorld<W: World> {
+    /// The underlying world.
     pub world: Arc<W>,
+    /// Plays a schedule in it, with the triggers given separately.
     pub play: PlayWithTriggers<W>,
 }
 

@@ -46,8 +46,8 @@ pub trait World: Send + Sync + 'static {
     }
 
     /// The schedule with one number made smaller, if it has that number. Right code has to pass it too. Other numbers
-    /// than counts and values are asked for only by promises that hold [whatever a player
-    /// does](super::table::Check::invariant).
+    /// than counts and values are asked for only by promises that hold whatever a player
+    /// does (`exercise::table::Check::invariant`).
     fn lowered(
         &self,
         _schedule: &Schedule<Self::Setup, Self::Entry>,

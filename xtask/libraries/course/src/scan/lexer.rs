@@ -5,10 +5,13 @@ use ra_ap_rustc_lexer::{FrontmatterAllowed, LiteralKind, TokenKind, tokenize};
 /// A word, a number or a punctuation mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token<'s> {
+    /// The token as it is written in the source.
     pub text: &'s str,
+    /// The line on which it begins, counted from 1.
     pub line: usize,
 }
 
+/// Whether a token is an identifier or a keyword, as opposed to a number or a mark.
 pub fn is_word(text: &str) -> bool {
     text.starts_with(|c: char| c.is_alphabetic() || c == '_')
 }

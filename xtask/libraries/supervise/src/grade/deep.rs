@@ -3,6 +3,10 @@
 //! A bug that it finds is a failure like any other. Finding none is no verdict, because how far it gets depends on the
 //! machine. To spare that machine, it runs one process at a time at low priority, leaves the processor to a compiler, and
 //! ends when its time is up.
+//!
+//! It can only take a pass away, so it may be bounded by real time. It reuses the program that has just passed. When a
+//! compiler needs the core, it ends its process and later begins that check again, because not every system can suspend
+//! a process.
 
 use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -20,7 +20,7 @@
 //! The sample of one in eight is that of `prove --quick`, and depends only on the mutants' names. Any other `prove`
 //! runs every mutant against the earlier stages, so run one after a change that makes shared checks stricter.
 //!
-//! `cargo run -p class --example prove -- --mutants 999` grades all mutants in the jail, in over an hour on two cores.
+//! `cargo run -p jail_proof -- --mutants 999` grades all mutants in the jail, in over an hour on two cores.
 //!
 //! A proof of the whole course optimises the nodes that run longest. `prove ID` leaves correct code unoptimised, so it
 //! also shows that a slow design is not taken for a hang.

@@ -10,7 +10,7 @@
 //!
 //! This module decides what happens when. An exercise says how that becomes a schedule: with [`Requests`] for the first
 //! four, and with [`Crashes`] for the last. Its table asks for each scenario with the
-//! [method](exercise::table::Check) of the same name.
+//! method of the same name of `exercise::table::Check`.
 //!
 //! # For an author
 //!
@@ -78,6 +78,7 @@ pub struct Requests<X: Workload> {
 pub type Shape = fn(&Load, usize, &mut Draw) -> Vec<Turn>;
 
 impl<X: Workload> Requests<X> {
+    /// Draws a schedule whose requests have this shape.
     pub fn draw(&self, draw: &mut Draw, shape: Shape) -> Schedule<X> {
         let (nodes, turns) = turns(&self.load, draw, shape);
         (self.schedule)(draw, nodes, &turns)
@@ -101,6 +102,7 @@ pub struct Crashes<X: Workload> {
 }
 
 impl<X: Workload> Crashes<X> {
+    /// Draws a schedule in which all nodes but one crash.
     pub fn draw(&self, draw: &mut Draw) -> Schedule<X> {
         let survival = shapes::last_survivor(&self.waves, draw);
         (self.schedule)(draw, &survival)

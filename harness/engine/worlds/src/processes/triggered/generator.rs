@@ -29,12 +29,15 @@ pub enum Schedules<X: Workload> {
 pub(super) type TriggeredSchedule<X> =
     explore::Schedule<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;
 
+/// A scenario whose schedules may have triggers among their entries.
 pub type TriggeredScenario<X> = Scenario<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;
 
+/// The function with which such a scenario draws a schedule.
 pub type Generator<X> = fn(&ScheduleGenerator<X>, &mut Draw) -> TriggeredSchedule<X>;
 
-/// The names of the three scenarios, and those that they have if a promise has them a second time.
+/// The names of the three scenarios.
 pub const NAMES: [&str; 3] = ["near_timeouts", "recovery", "stale_messages"];
+/// The names of the three scenarios if a promise also has them in an earlier stage.
 pub const EARLY_NAMES: [&str; 3] = ["early_near_timeouts", "early_recovery", "early_stale_messages"];
 
 /// The scenarios that the allowed faults make possible. Together they have about this many runs.
@@ -73,9 +76,13 @@ pub(super) enum AimAt {
 
 /// Draws the runs of one promise.
 pub struct ScheduleGenerator<X: Workload> {
+    /// The name of the promise.
     pub promise: &'static str,
+    /// The faults under which it holds.
     pub allowed: Allowed<X>,
+    /// Whether a run begins with a schedule of this promise, or of any.
     pub schedules: Schedules<X>,
+    /// Draws the schedules that a run begins with.
     pub sources: Sources<Run<X::Extra>, Entry<X::Ask>>,
 }
 
@@ -187,7 +194,7 @@ pub(super) fn request_times_ms<A>(entry: &Entry<A>) -> Option<(u64, u64)> {
 }
 
 /// Whether an entry crashes a node between two effects of a handler. A rule that is declared
-/// [invariant](exercise::table::Check::invariant) need only hold under the faults that a person can cause in the
+/// invariant (`exercise::table::Check::invariant`) need only hold under the faults that a person can cause in the
 /// playground, and this is not one of them.
 pub fn is_inside_a_handler<A>(entry: &Entry<A>) -> bool {
     matches!(entry, Entry::Fault(Fault::Crash { when, .. }) if !matches!(when, When::At(_) | When::Every(..)))

@@ -23,12 +23,16 @@
 mod chapter;
 mod node_exercise;
 
+#[doc(inline)]
 pub use exercise::{self, play};
+#[doc(inline)]
 pub use runtime::{async_run, remote_runtime, serve};
 #[doc(hidden)]
 pub use sim::show_memory_of;
 pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn, testing};
+#[doc(inline)]
 pub use steering as simulation;
+#[doc(inline)]
 pub use worlds::processes::{self, costs};
 pub use worlds::workload_defaults;
 // The feature `counted-memory` makes it the allocator of the program.

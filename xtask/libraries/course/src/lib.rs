@@ -6,9 +6,6 @@
 //! These are the only places for titles, hints and points, so a mistake in them is reported with its file, and never
 //! worked around.
 
-#[macro_use]
-extern crate system;
-
 use std::path::PathBuf;
 
 use intake::Limit;

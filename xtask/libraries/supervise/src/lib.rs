@@ -15,9 +15,6 @@
 //! Nor does a verdict depend on its story. A program reports a failure before it draws it, and that report stands
 //! however the program ends.
 
-#[macro_use]
-extern crate system;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::PathBuf;

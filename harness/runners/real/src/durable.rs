@@ -9,8 +9,8 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<File> {
     let new = path.with_extension("new");
     let mut file = File::create(&new)?;
     file.write_all(bytes)?;
-    fsync::file(&file, File::sync_all)?;
-    fsync::rename(new, path)?;
+    file.sync_all()?;
+    fs::rename(new, path)?;
     path.parent().map_or(Ok(()), fsync::folder)?;
     Ok(file)
 }

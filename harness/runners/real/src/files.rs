@@ -127,7 +127,7 @@ impl Files {
         let mut names = (1..u32::MAX).map(|number| folder.with_extension(format!("old-{number}")));
         let aside = names.find(|name| !name.exists()).filter(|_| folder.exists());
         if let Some(aside) = &aside {
-            fsync::rename(&folder, aside)?;
+            fs::rename(&folder, aside)?;
         }
         self.create_journal(node, Image::replacement())?;
         Ok(aside)

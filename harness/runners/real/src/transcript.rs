@@ -125,7 +125,7 @@ impl Transcript {
     /// Makes all records durable, and returns how many they are.
     pub fn sync(&mut self) -> Result<u32, RunError> {
         self.write()?;
-        fsync::file(&self.file, File::sync_data).map_err(|error| files::cannot_write(&self.path, &error))?;
+        self.file.sync_data().map_err(|error| files::cannot_write(&self.path, &error))?;
         Ok(self.records)
     }
 }

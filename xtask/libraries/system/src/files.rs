@@ -44,7 +44,7 @@ fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
     if readers == Readers::Owner { create_private_folder(folder) } else { fs::create_dir_all(folder) }?;
     let name = path.file_name().ok_or_else(|| io::Error::other("the path names no file"))?.to_string_lossy();
     let beside = folder.join(format!(".{name}.{}.new", std::process::id()));
-    let written = write_successor(&beside, path, bytes, readers).and_then(|()| fsync::rename(&beside, path));
+    let written = write_successor(&beside, path, bytes, readers).and_then(|()| fs::rename(&beside, path));
     if written.is_err() {
         let _ = fs::remove_file(&beside);
     }

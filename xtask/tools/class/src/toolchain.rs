@@ -292,7 +292,7 @@ impl<'a> Libraries<'a> {
         let nascent = kits.join(format!("{name}.{}", std::process::id()));
         let copied = fs::create_dir_all(&nascent)
             .and_then(|()| files.iter().try_for_each(|(file, name)| copy(file, &nascent.join(name))))
-            .and_then(|()| match fsync::rename(&nascent, &folder) {
+            .and_then(|()| match fs::rename(&nascent, &folder) {
                 // Another run was faster.
                 Err(_) if folder.is_dir() => fs::remove_dir_all(&nascent),
                 done => done,

@@ -82,7 +82,7 @@ pub fn renew(folder: &Path, earlier: &Path, files: &[File]) -> Result<Option<Pat
     let mut places = (1..=u32::MAX).map(|number| earlier.join(number.to_string()));
     let kept = places.find(|path| !is_taken(path)).filter(|_| is_taken(folder));
     if let Some(kept) = &kept {
-        fs::create_dir_all(earlier).and_then(|()| fsync::rename(folder, kept)).map_err(|error| {
+        fs::create_dir_all(earlier).and_then(|()| fs::rename(folder, kept)).map_err(|error| {
             Failure::new(format!("{} can't be moved to {}: {error}.\n\n{ADVICE}", folder.display(), kept.display()))
         })?;
     }

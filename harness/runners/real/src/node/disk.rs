@@ -98,7 +98,7 @@ impl Disk {
             return Ok(());
         }
         self.file.write_all(&record)?;
-        fsync::file(&self.file, File::sync_data)
+        self.file.sync_data()
     }
 }
 

@@ -124,5 +124,5 @@ fn keep(built: &Path, path: &Path) -> io::Result<()> {
     fs::create_dir_all(folder)?;
     let draft = folder.join("draft");
     programs::copy(built, &draft)?;
-    fsync::rename(draft, path)
+    fs::rename(draft, path)
 }

@@ -188,7 +188,7 @@ impl LockedFolder {
         let aside = self.new_archive()?;
         // The file that says "complete" is moved last. If this run is killed in between, the next run moves the rest.
         for name in names {
-            match fsync::rename(folder.join(name), aside.join(name)) {
+            match fs::rename(folder.join(name), aside.join(name)) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
                 _ => {}
             }

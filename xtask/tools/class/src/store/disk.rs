@@ -21,7 +21,7 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
     let beside = folder.join(format!(".{}-{number}.{UNFINISHED}", std::process::id()));
     let written =
-        write_through(&beside, bytes).and_then(|()| fsync::rename(&beside, path)).and_then(|()| fsync::folder(folder));
+        write_through(&beside, bytes).and_then(|()| fs::rename(&beside, path)).and_then(|()| fsync::folder(folder));
     if written.is_err() {
         let _ = fs::remove_file(&beside);
     }
@@ -34,7 +34,7 @@ fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     let mut file = options.write(true).create(true).truncate(true).open(path)?;
     file.write_all(bytes)?;
-    fsync::file(&file, File::sync_all)
+    file.sync_all()
 }
 
 /// Makes a folder and its parents, which only their owner can open. A folder's entry is stored in its parent, so the parent

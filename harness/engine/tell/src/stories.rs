@@ -121,6 +121,9 @@ fn now_ms() -> u128 {
 }
 
 /// Writes a file completely or not at all.
+///
+/// This does without `tempfile`, which needs `rustix`. The command, `run` and the judge each give that crate other
+/// features, so cargo would compile the harness again for each of them.
 fn write(path: &Path, text: &str) -> io::Result<()> {
     let name = path.file_name().map(|name| name.to_string_lossy()).unwrap_or_default();
     let beside = path.with_file_name(format!(".{name}.{}.new", std::process::id()));

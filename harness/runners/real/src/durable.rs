@@ -5,6 +5,9 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 /// Replaces a file as a whole: a crash leaves the old one or the new one. Returns the file, open at its end.
+///
+/// This does without `tempfile`. Nodes are killed on purpose, and the next write reuses a draft with a fixed name, where
+/// random names would pile up. And on Windows, `persist` can't replace a journal that its node has open.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<File> {
     let new = path.with_extension("new");
     let mut file = File::create(&new)?;

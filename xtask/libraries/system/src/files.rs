@@ -39,6 +39,8 @@ enum Readers {
     Owner,
 }
 
+/// This does without `tempfile`, which keeps neither mode nor owner. With the features that `book` gives it, it would add
+/// a second to the first build, and on Windows its `persist` can't replace a file that another command is reading.
 fn replace(path: &Path, bytes: &[u8], readers: Readers) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     if readers == Readers::Owner { create_private_folder(folder) } else { fs::create_dir_all(folder) }?;

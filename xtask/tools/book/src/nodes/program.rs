@@ -16,6 +16,7 @@ use report::play::{Answer, Request};
 use supervise::play;
 use system::meter::Meter;
 use system::{Failure, files};
+use tempfile::TempPath;
 
 /// The program of a lesson.
 #[derive(Clone, Debug)]
@@ -122,7 +123,7 @@ fn keep(built: &Path, path: &Path) -> io::Result<()> {
     // Windows can't remove a program that another book is running.
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder)?;
-    let draft = folder.join("draft");
+    let draft = TempPath::try_from_path(folder.join("draft"))?;
     programs::copy(built, &draft)?;
-    fs::rename(draft, path)
+    Ok(draft.persist(path)?)
 }

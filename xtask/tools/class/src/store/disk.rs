@@ -1,9 +1,7 @@
 //! Writes files atomically, even across a power failure, and makes names for them.
 
-use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use system::files;
 
@@ -15,26 +13,14 @@ pub const UNFINISHED: &str = "new";
 /// Writes `bytes` to `path` and makes the folders that are missing. When this returns, the file is on the disk, not
 /// only in the system's cache. After a crash there is either the old file or the new one.
 pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    static NEXT: AtomicU64 = AtomicU64::new(0);
     let folder = path.parent().expect("a file of the results is in their folder");
     make_folder(folder)?;
-    let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let beside = folder.join(format!(".{}-{number}.{UNFINISHED}", std::process::id()));
-    let written =
-        write_through(&beside, bytes).and_then(|()| fs::rename(&beside, path)).and_then(|()| fsync::folder(folder));
-    if written.is_err() {
-        let _ = fs::remove_file(&beside);
-    }
-    written
-}
-
-fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut options = File::options();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.write(true).create(true).truncate(true).open(path)?;
-    file.write_all(bytes)?;
-    file.sync_all()
+    // Only its owner can read a temporary file.
+    let mut draft = tempfile::Builder::new().prefix(".").suffix(&format!(".{UNFINISHED}")).tempfile_in(folder)?;
+    draft.as_file_mut().write_all(bytes)?;
+    draft.as_file().sync_all()?;
+    draft.persist(path)?;
+    fsync::folder(folder)
 }
 
 /// Makes a folder and its parents, which only their owner can open. A folder's entry is stored in its parent, so the parent
@@ -70,7 +56,28 @@ pub fn file_name(text: &str) -> String {
 mod tests {
     use std::collections::BTreeSet;
 
+    use testkit::Scratch;
+
     use super::*;
+
+    #[test]
+    fn a_write_replaces_the_file_with_a_private_one() {
+        let scratch = Scratch::new("store-write");
+        scratch.write("ada.json", "old");
+        write(&scratch.path("ada.json"), b"new").unwrap();
+        assert_eq!(scratch.read("ada.json"), "new");
+        assert_eq!(scratch.names(""), ["ada.json"]);
+        #[cfg(unix)]
+        assert_eq!(std::os::unix::fs::MetadataExt::mode(&scratch.path("ada.json").metadata().unwrap()) & 0o077, 0);
+    }
+
+    #[test]
+    fn a_write_that_fails_leaves_nothing_behind() {
+        let scratch = Scratch::new("store-write-fails");
+        scratch.write("taken/inside", "");
+        assert!(write(&scratch.path("taken"), b"new").is_err());
+        assert_eq!(scratch.names(""), ["taken"]);
+    }
 
     #[test]
     fn a_plain_name_names_its_file() {

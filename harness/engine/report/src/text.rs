@@ -105,19 +105,14 @@ pub fn join_words<S: Display>(items: &[S], conjunction: &str) -> String {
 /// Divides words into lines of at most `room` columns, with a column between two words. A longer word stands alone.
 #[doc(hidden)]
 pub fn fill_lines<W>(words: &[W], room: usize, columns: impl Fn(&W) -> usize) -> Vec<&[W]> {
-    let mut lines = Vec::new();
+    use textwrap::core::Word;
+    use textwrap::wrap_algorithms::wrap_first_fit;
+
+    let measured = Vec::from_iter(words.iter().map(|word| Word { width: columns(word), ..Word::from(" ") }));
     let mut rest = words;
-    while let [first, later @ ..] = rest {
-        let mut used = columns(first);
-        let fitting = later.iter().take_while(|word| {
-            used += 1 + columns(word);
-            used <= room
-        });
-        let (line, after) = rest.split_at(1 + fitting.count());
-        lines.push(line);
-        rest = after;
-    }
-    lines
+    // Where there are no words, `textwrap` makes an empty line.
+    let lines = wrap_first_fit(&measured, &[room as f64]).into_iter().filter(|line| !line.is_empty());
+    lines.filter_map(|line| rest.split_off(..line.len())).collect()
 }
 
 #[cfg(test)]
@@ -127,6 +122,7 @@ mod tests {
     #[test]
     fn a_line_takes_all_words_that_fit_and_a_longer_word_stands_alone() {
         assert_eq!(fill_lines(&[2, 2, 1, 9, 5], 5, |width| *width), [&[2, 2][..], &[1], &[9], &[5]]);
+        assert!(fill_lines(&[], 5, |width| *width).is_empty());
     }
 
     #[test]

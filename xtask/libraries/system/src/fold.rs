@@ -1,4 +1,7 @@
 //! Breaking a coloured line into rows. Escapes take no room, and a colour goes on in the next row.
+//!
+//! `textwrap` can't do this: it carries no colour over a break, and it moves a word that is longer than a row to a new
+//! row, where a terminal fills the present one.
 
 use super::printed::without_ansi;
 use super::wrap::columns;

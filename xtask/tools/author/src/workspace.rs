@@ -5,8 +5,8 @@
 //! - A file in a crate: that crate, the crates that depend on it, and those whose code names its folder.
 //! - A file outside the crates: the crates whose code names its top folder, such as `lessons/`.
 //! - A file of the harness, the command, a solution or a lesson, or the README: also all solutions and stories, and the
-//!   tools that use the command.
-//! - A file in `docs/`, or any Markdown or JavaScript: also those tools.
+//!   crates that read the course.
+//! - A file in `docs/`, or any Markdown or JavaScript: also those crates, except the command.
 //! - `Cargo.toml`, `Cargo.lock`, `.cargo/` or `course.toml` at the root, or a record of a release: the whole tier.
 //! - A learner's exercise or project, or a `Cargo.lock` that has only gained or only lost packages: nothing.
 
@@ -20,8 +20,11 @@ use serde::Deserialize;
 use system::Failure;
 use system::meter::Meter;
 
-/// The package of the command. It reads the course and compiles its code, also for the packages that depend on it.
+/// The package of the command, whose tests check all solutions.
 pub(super) const COMMAND: &str = "xtask";
+
+/// The library through which the command and its tools read the course.
+const READER: &str = "course";
 
 /// The beginnings of the paths on which any test may depend.
 const SHARED: [&str; 5] = ["Cargo.", ".cargo/", "rust-toolchain", "course.toml", "xtask/tests/released/"];
@@ -101,7 +104,7 @@ impl Workspace {
     pub fn reached_by(&self, paths: &[String]) -> BTreeSet<&str> {
         let mut reached = BTreeSet::new();
         let mut places = BTreeSet::new();
-        let users_of_command = self.with_dependents(COMMAND);
+        let readers_of_course = self.with_dependents(READER);
         for path in paths.iter().filter(|path| !is_of_a_learner(path)) {
             let is_in = |beginnings: &[&str]| beginnings.iter().any(|it| path.starts_with(it));
             if is_in(&SHARED) {
@@ -110,10 +113,10 @@ impl Workspace {
             let owner = self.owner(path);
             reached.extend(owner.into_iter().flat_map(|package| self.with_dependents(&package.name)));
             if is_in(&OF_CHECKS) {
-                reached.extend(&users_of_command);
+                reached.extend(&readers_of_course);
             } else if is_in(&["docs/"]) || path.ends_with(".md") || path.ends_with(".js") {
                 // The tests of tools follow links, read syllabuses and lint scripts, wherever those are.
-                reached.extend(users_of_command.iter().filter(|name| **name != COMMAND));
+                reached.extend(readers_of_course.iter().filter(|name| **name != COMMAND));
             }
             places.insert(match owner {
                 Some(package) => relative(&self.workspace_root, package.folder()) + "/",

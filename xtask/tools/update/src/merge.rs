@@ -4,6 +4,10 @@
 //! instructor's exercise and a new one of the course are both appended to the same lists, and both are wanted.
 //!
 //! In a TOML file every key also has to keep its [`meaning`], and changes that would move one conflict too.
+//!
+//! A library finds the [`changes`] of each side, but they are put together here. `diffy::merge` takes two additions to a
+//! list for a conflict and knows nothing of TOML. On the edits in `against_git.rs` it also gives, without a conflict, a
+//! text that is neither what was meant nor git's.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -13,7 +17,7 @@ use course::lists;
 
 #[cfg(test)]
 mod against_git;
-mod changes;
+pub(super) mod changes;
 mod meaning;
 mod titles;
 #[cfg(test)]
@@ -124,7 +128,8 @@ pub(super) fn lock_with_my_packages(mine: &str, new: &str) -> String {
 
 /// How many lines have to be removed and added to make one text of the other.
 pub(super) fn distance(one: &str, other: &str) -> usize {
-    diff::lines(one, other).iter().filter(|line| !matches!(line, diff::Result::Both(..))).count()
+    let [one, other] = [one, other].map(|text| Vec::from_iter(text.lines()));
+    changes::between(&one, &other).iter().map(|change| change.range.len() + change.lines.len()).sum()
 }
 
 /// The changes that a merge takes from each side.

@@ -19,11 +19,11 @@ use std::path::Path;
 use course::required;
 use course::syllabus::choice;
 use course::version::{self, ExercisePaths, File, Listing, Version};
-use diff::Result as Line;
 use system::Failure;
 
 use super::base::Base;
 use super::effects::Effects;
+use super::merge::changes::{self, Change};
 use super::merge::{self, Conflict, Texts};
 use super::obstacle::Obstacle;
 use super::{class, deleted, news};
@@ -470,10 +470,10 @@ fn merged(path: &str, base: &Base<'_>, mine: &File, new: &File) -> Outcome {
 /// All lines of both texts, each after `-`, `+` or a space, and with its line break.
 fn difference(old: &str, new: &str) -> Vec<String> {
     let [old, new] = [old, new].map(|text| text.lines().collect::<Vec<_>>());
-    let marked = |line| match line {
-        Line::Left(line) => format!("-{line}\n"),
-        Line::Right(line) => format!("+{line}\n"),
-        Line::Both(line, _) => format!(" {line}\n"),
-    };
-    diff::slice(&old, &new).into_iter().map(marked).collect()
+    let mut marked = Vec::from_iter(old.iter().map(|line| format!(" {line}\n")));
+    for Change { range, lines } in changes::between(&old, &new).into_iter().rev() {
+        let removed = old[range.clone()].iter().map(|line| format!("-{line}\n"));
+        marked.splice(range, removed.chain(lines.iter().map(|line| format!("+{line}\n"))));
+    }
+    marked
 }

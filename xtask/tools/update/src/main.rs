@@ -32,6 +32,7 @@ use system::{Exit, Failure, files, interrupt};
 
 use crate::cli::UpdateArgs;
 
+mod archive;
 mod base;
 mod class;
 mod cli;

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 use course::lineage::Lineage;
 use course::repository;
@@ -12,7 +11,7 @@ use system::Failure;
 use system::git::Git;
 
 use super::merge::{self, Texts};
-use super::{LISTING, WORK};
+use super::{LISTING, WORK, archive};
 
 /// The branch that `git pull` would take.
 pub(super) const UPSTREAM: &str = "@{upstream}";
@@ -229,18 +228,9 @@ pub(super) fn lineage_in(top: &Path) -> Option<Lineage> {
 fn unpacked(archive: &Path, folder: &Path) -> Result<Source, String> {
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder).map_err(|error| format!("{} can't be made: {error}.", folder.display()))?;
-    let unpack = |program: &str, option: &str| {
-        let output = Command::new(program).arg(option).arg(archive).current_dir(folder).stdin(Stdio::null()).output();
-        match output.map_err(|error| format!("`{program}` can't be started: {error}."))? {
-            output if output.status.success() => Ok(()),
-            output => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
-        }
-    };
-    // The tar of macOS and Windows reads zip files; that of Linux does not.
-    let is_zip = archive.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
-    let done = unpack("tar", "-xf").or_else(|reason| if is_zip { unpack("unzip", "-qo") } else { Err(reason) });
-    let done = done
-        .map_err(|reason| format!("it can't be unpacked.\n{reason}\nYou can unpack it yourself, and name the folder."));
+    let done = archive::unpack(archive, folder).map_err(|reason| {
+        format!("it can't be unpacked.\n{reason:#}\nYou can unpack it yourself, and name the folder.")
+    });
     let read = done.and_then(|()| course_in(folder, false));
     let _ = fs::remove_dir_all(folder);
     read

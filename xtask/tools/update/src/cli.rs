@@ -36,10 +36,8 @@ mod tests {
 
     #[test]
     fn the_stored_help_is_what_the_program_prints() {
-        for command in ["update"] {
-            testkit::help::assert_pages_are_stored(command, env!("CARGO_PKG_NAME"), &|args| {
-                Cli::try_parse_from([&["xtask", command], args].concat()).unwrap_err().to_string()
-            });
-        }
+        testkit::help::assert_pages_are_stored("update", env!("CARGO_PKG_NAME"), &|args| {
+            Cli::try_parse_from([&["xtask", "update"], args].concat()).unwrap_err().to_string()
+        });
     }
 }

@@ -212,15 +212,8 @@ fn line(out: &mut String, text: std::fmt::Arguments) {
 /// Text between tags. Control characters have no place in XML.
 fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            c if c.is_control() => escaped.push(' '),
-            c => escaped.push(c),
-        }
-    }
+    pulldown_cmark_escape::escape_html_body_text(&mut escaped, &text.replace(char::is_control, " "))
+        .expect("a String takes any text");
     escaped
 }
 

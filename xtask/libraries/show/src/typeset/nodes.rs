@@ -26,6 +26,13 @@ pub(super) struct Place<'a> {
     pub page: &'a str,
 }
 
+/// JSON as the value of an attribute. Its many double quotes stay as they are, which keeps the page small.
+fn in_single_quotes(json: &str) -> String {
+    let mut escaped = String::new();
+    pulldown_cmark_escape::escape_html_body_text(&mut escaped, json).expect("a String takes any text");
+    escaped.replace('\'', "&#39;")
+}
+
 /// An example. The text around it does not need it, so the terminal leaves it out.
 pub(super) fn example(Place { medium, root, .. }: Place<'_>, target: &str) -> Result<String, String> {
     if medium == Medium::Terminal {
@@ -36,8 +43,7 @@ pub(super) fn example(Place { medium, root, .. }: Place<'_>, target: &str) -> Re
     let file = lesson_plays::path(id);
     let timeline = Timeline::load(root, id, &example).map_err(|why| format!("{file}: `{name}`: {why}"))?;
     let json = timeline.map(|timeline| serde_json::to_string(&timeline).expect("a timeline has only string keys"));
-    let escaped = |json: String| json.replace('&', "&amp;").replace('\'', "&#39;").replace('<', "&lt;");
-    let timeline = json.map(|json| format!(" data-timeline='{}'", escaped(json))).unwrap_or_default();
+    let timeline = json.map(|json| format!(" data-timeline='{}'", in_single_quotes(&json))).unwrap_or_default();
     let shows_a_bug = example.mutant.is_some() && !example.view.as_ref().is_some_and(|view| view.shows_no_bug);
     let bug = if shows_a_bug { " data-bug" } else { "" };
     let attributes = format!("data-nodes=\"{id}\" data-example=\"{name}\" id=\"example-{name}\"{bug}{timeline}");

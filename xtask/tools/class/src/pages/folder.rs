@@ -155,7 +155,7 @@ fn is_as_written(path: &str, text: &str) -> bool {
 /// The name at the top of a submission's page.
 fn heading(text: &str) -> Option<String> {
     let (name, _) = text.split_once("<h1><bdi>")?.1.split_once("</bdi>")?;
-    Some(name.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"").replace("&amp;", "&"))
+    Some(html_escape::decode_html_entities(name).into_owned())
 }
 
 #[cfg(test)]

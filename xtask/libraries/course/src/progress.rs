@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::hash::Hasher;
 use std::path::{Path, PathBuf};
 
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, Summary};
@@ -396,12 +397,11 @@ pub fn fingerprint(folder: &Path, exercise: &str) -> String {
 /// A number that changes with the names of `files`, as seen from `folder`, with what is in them, and with `more`:
 /// FNV-1a, 64 bits. It detects accidental changes, not forgeries.
 pub fn digest(folder: &Path, files: &[PathBuf], more: &str) -> String {
-    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
+    let mut hash = fnv::FnvHasher::default();
     let mut add = |bytes: &[u8]| {
         // The length keeps two files from hashing like one longer file.
-        for byte in (bytes.len() as u64).to_le_bytes().iter().chain(bytes) {
-            hash = (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
-        }
+        hash.write(&(bytes.len() as u64).to_le_bytes());
+        hash.write(bytes);
     };
     for path in files {
         add(path.strip_prefix(folder).unwrap_or(path).to_string_lossy().as_bytes());
@@ -410,7 +410,7 @@ pub fn digest(folder: &Path, files: &[PathBuf], more: &str) -> String {
     if !more.is_empty() {
         add(more.as_bytes());
     }
-    format!("{hash:016x}")
+    format!("{:016x}", hash.finish())
 }
 
 /// The bar of the course: `[###-------] 3 of 10 chapters`.

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::hash::Hasher;
 use std::io;
 use std::path::Path;
 
@@ -43,9 +44,10 @@ impl File {
     /// A number that changes with the contents, but not with the line ends that Windows gives it.
     pub fn fingerprint(&self) -> String {
         let is_kept = |(at, byte): &(usize, &u8)| **byte != b'\r' || self.bytes.get(at + 1) != Some(&b'\n');
-        let add = |hash: u64, (_, byte): (usize, &u8)| (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
         // FNV-1a. Versions of the course compare these with each other, so it must never change.
-        format!("{:016x}", self.bytes.iter().enumerate().filter(is_kept).fold(0xcbf2_9ce4_8422_2325, add))
+        let mut hash = fnv::FnvHasher::default();
+        self.bytes.iter().enumerate().filter(is_kept).for_each(|(_, byte)| hash.write_u8(*byte));
+        format!("{:016x}", hash.finish())
     }
 
     /// Whether both are the same except for their line ends.
@@ -287,6 +289,16 @@ impl Listing {
     /// Whether it lists this very file at this path.
     pub fn has(&self, path: &str, file: &File) -> bool {
         self.files.get(path).is_some_and(|known| *known == file.fingerprint())
+    }
+}
+
+#[cfg(test)]
+mod fingerprint_tests {
+    use super::File;
+
+    #[test]
+    fn a_fingerprint_is_the_one_that_earlier_versions_stored() {
+        assert_eq!(File::new("a\r\nb\r").fingerprint(), "78ed6a81f136a667");
     }
 }
 

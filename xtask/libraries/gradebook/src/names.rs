@@ -5,6 +5,7 @@
 //! two files, and each keeps its address when the class changes.
 
 use std::collections::HashSet;
+use std::hash::Hasher;
 
 /// A file's name is no longer than this, without its extension.
 const MAX_LENGTH: usize = 64;
@@ -52,7 +53,9 @@ fn is_device(name: &str) -> bool {
 /// FNV-1a (Fowler, Noll and Vo): the same in every version, on every machine. If two names collide, the second gets
 /// `-2`.
 fn hash(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3))
+    let mut hash = fnv::FnvHasher::default();
+    hash.write(text.as_bytes());
+    hash.finish()
 }
 
 #[cfg(test)]
@@ -64,6 +67,11 @@ mod tests {
         for name in ["ada", "bo-2", "team_7", "student-0042"] {
             assert_eq!(Names::default().give(name), name);
         }
+    }
+
+    #[test]
+    fn any_other_name_gets_the_number_that_earlier_versions_gave_it() {
+        assert_eq!(Names::default().give("Ada Lovelace"), "ada-lovelace-2cf14e5e");
     }
 
     #[test]

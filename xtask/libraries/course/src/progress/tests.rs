@@ -238,3 +238,10 @@ fn the_bar_has_a_place_for_every_chapter() {
     assert_eq!(bar(0, 10), "[----------] 0 of 10 chapters");
     assert_eq!(bar(10, 10), "[##########] 10 of 10 chapters");
 }
+
+#[test]
+fn a_digest_is_the_one_that_earlier_versions_stored() {
+    let scratch = Scratch::new("progress-digest");
+    scratch.write("a.rs", "fn a() {}");
+    assert_eq!(digest(&scratch.0, &[scratch.path("a.rs")], "more"), "ea3a912389b1b615");
+}

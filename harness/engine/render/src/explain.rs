@@ -6,6 +6,7 @@
 use std::fmt::Display;
 
 use report::text::join_words;
+pub use report::text::{plural, thousands};
 use sim::{EventId, Lane, Trace};
 
 use crate::run::IndexedTrace;
@@ -35,25 +36,6 @@ pub fn alternatives_in_words<S: Display>(items: &[S]) -> String {
 /// A duration in milliseconds: `1,500 ms`.
 pub fn ms(duration_ms: u64) -> String {
     format!("{} ms", thousands(duration_ms))
-}
-
-/// A count of regular nouns: `1 attempt`, `2 attempts`, `0 attempts`.
-pub fn plural(count: u64, noun: &str) -> String {
-    let ending = if count == 1 { "" } else { "s" };
-    format!("{} {noun}{ending}", thousands(count))
-}
-
-/// Digits in groups of three: `12,345`.
-pub fn thousands(n: u64) -> String {
-    let digits = n.to_string();
-    let mut grouped = String::with_capacity(digits.len() + digits.len() / 3);
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            grouped.push(',');
-        }
-        grouped.push(digit);
-    }
-    grouped
 }
 
 /// Microseconds of virtual time as milliseconds, to the tenth: `12`, `12.5`, `1,200.1`. More would only blur a diagram;

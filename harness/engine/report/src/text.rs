@@ -90,6 +90,25 @@ pub fn sentence(name: &str) -> String {
     }
 }
 
+/// A count of regular nouns: `1 attempt`, `2 attempts`, `0 attempts`.
+pub fn plural(count: u64, noun: &str) -> String {
+    let ending = if count == 1 { "" } else { "s" };
+    format!("{} {noun}{ending}", thousands(count))
+}
+
+/// Digits in groups of three: `12,345`.
+pub fn thousands(n: u64) -> String {
+    let digits = n.to_string();
+    let mut grouped = String::with_capacity(digits.len() + digits.len() / 3);
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            grouped.push(',');
+        }
+        grouped.push(digit);
+    }
+    grouped
+}
+
 /// The items as a list in a sentence, with `conjunction` before the last: `a`, `a and b`, `a, b and c`.
 pub fn join_words<S: Display>(items: &[S], conjunction: &str) -> String {
     match items {

@@ -96,15 +96,7 @@ pub fn number(line: &str) -> Option<(&str, String)> {
     let written = rest.split_once(" = ")?.1.strip_suffix(';')?;
     let times = |product: u64, factor: &str| product.checked_mul(factor.replace('_', "").parse().ok()?);
     let product = written.split(" * ").try_fold(1, times)?;
-    Some((name, if written.contains('*') { with_commas(product) } else { written.replace('_', ",") }))
-}
-
-/// `12,500`.
-pub fn with_commas(number: u64) -> String {
-    match number / 1000 {
-        0 => number.to_string(),
-        thousands => format!("{},{:03}", with_commas(thousands), number % 1000),
-    }
+    Some((name, if written.contains('*') { report::text::thousands(product) } else { written.replace('_', ",") }))
 }
 
 /// `text`, with the value in place of each link to a constant that `source` sets to a plain number. The unit that the

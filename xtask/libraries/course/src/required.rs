@@ -89,10 +89,7 @@ impl Course {
 /// The ids of exercises, as a sentence lists them.
 pub(crate) fn in_words<'c>(exercises: impl IntoIterator<Item = &'c Exercise>) -> String {
     let ids: Vec<String> = exercises.into_iter().map(|exercise| format!("`{}`", exercise.id)).collect();
-    match ids.split_last() {
-        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        _ => ids.concat(),
-    }
+    report::text::join_words(&ids, "and")
 }
 
 /// What an instructor is told if their own copy requires other exercises than a handout.

@@ -4,7 +4,6 @@
 pub fn counted(count: usize, noun: &str) -> String {
     match count {
         0 => format!("no {noun}s"),
-        1 => format!("1 {noun}"),
-        _ => format!("{count} {noun}s"),
+        _ => report::text::plural(count as u64, noun),
     }
 }

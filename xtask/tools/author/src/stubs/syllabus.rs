@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use course::checkout::relative;
 use course::lists::{self, Listed};
 use course::syllabus::{self, Syllabus, Task, Week};
-use course::{Chapter, Context, Course, LESSONS, SYLLABUSES, contract, playable, required};
+use course::{Chapter, Context, Course, LESSONS, SYLLABUSES, playable, required};
 use system::Failure;
 
 use super::words::Page;
@@ -176,7 +176,7 @@ fn rounded(words: usize) -> usize {
 }
 
 fn figure(number: usize) -> String {
-    contract::with_commas(number as u64)
+    report::text::thousands(number as u64)
 }
 
 #[cfg(test)]

@@ -77,7 +77,7 @@ impl Penalty {
             (None, Some(time)) => format!("Handed in {time}. "),
             (None, None) => String::new(),
         };
-        let counted = |count: u32, unit: &str| format!("{count} {unit}{}", if count == 1 { "" } else { "s" });
+        let counted = |count: u32, unit: &str| report::text::plural(count.into(), unit);
         let grace = match self.grace_minutes {
             0 => String::new(),
             minutes => format!(" with the grace period of {}", counted(minutes, "minute")),

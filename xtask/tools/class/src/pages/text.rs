@@ -134,7 +134,7 @@ fn span(span: &Span) -> Markup {
 
 /// A number with its noun: `1 check`, `2 checks`.
 pub(super) fn count(number: usize, of: &str) -> String {
-    format!("{number} {of}{}", if number == 1 { "" } else { "s" })
+    report::text::plural(number as u64, of)
 }
 
 /// A part of a whole, in whole percent. Almost everything is 99 %, and almost nothing is 1 %.

@@ -9,11 +9,7 @@ const Examples = (() => {
   const NUMBERS_PX = 14;
   const INSET_MARGIN_PX = 12;
 
-  function make(tag, properties, ...children) {
-    const element = Object.assign(document.createElement(tag), properties);
-    element.append(...children.filter(Boolean));
-    return element;
-  }
+  const { make } = Elements;
 
   const tag = (words) => make("span", { className: "tag" }, words);
   const contentOf = (block) => [...(block.querySelector("p") ?? block).childNodes];

@@ -15,7 +15,7 @@
     }
   }
 
-  const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const { make } = Elements;
   const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
   function progressOf({ warm_ups, exercises, puzzles }) {

@@ -9,7 +9,7 @@ const Nodes = (() => {
   // How often a server that does not answer is asked again.
   const RETRY_MS = 2000;
 
-  const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const { make } = Elements;
   const pause = () => new Promise((resolve) => setTimeout(resolve, RETRY_MS));
 
   // Puts the text of a figure and the reason in the place of its frame. The frame's own page says the same: see its

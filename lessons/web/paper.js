@@ -21,11 +21,7 @@ const Paper = (() => {
   const targetOf = (link) => document.getElementById(decodeURIComponent(link.hash.slice(1)));
   const linkTo = ({ id }, text, className = "") => make("a", { href: `#${id}`, className }, text);
 
-  function make(tag, properties, ...children) {
-    const element = Object.assign(document.createElement(tag), properties);
-    element.append(...children);
-    return element;
-  }
+  const { make } = Elements;
 
   // The elements between this one and the heading of its section, the nearest first.
   function elementsBefore(element) {

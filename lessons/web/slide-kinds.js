@@ -16,11 +16,7 @@ const SlideKinds = (() => {
   const PAPER_ZOOM = [1.23, 0.7];
   const PAPER_ROOM_PX = 610;
 
-  function make(tag, properties, ...children) {
-    const element = Object.assign(document.createElement(tag), properties);
-    element.append(...children.filter(Boolean));
-    return element;
-  }
+  const { make } = Elements;
 
   const all = (selector, within) => [...within.querySelectorAll(selector)];
   const copyOf = (element) => [...(element?.cloneNode(true).childNodes ?? [])];

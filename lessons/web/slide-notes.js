@@ -3,11 +3,7 @@
 "use strict";
 
 const SlideNotes = (() => {
-  const make = (tag, ...children) => {
-    const element = document.createElement(tag);
-    element.append(...children);
-    return element;
-  };
+  const { make } = Elements;
 
   // Each tab has a channel of its own, which outlasts its pages.
   function nameOfChannel() {
@@ -26,11 +22,11 @@ const SlideNotes = (() => {
     channel.onmessage = ({ data }) => (data.key ? onKey(data.key) : channel.postMessage(latest));
     function write({ slide, step, place, next }) {
       const titleOf = ({ element }) => element.querySelector("h1, h2").textContent;
-      const section = make("div", slide.element.querySelector("template")?.content.cloneNode(true) ?? "");
+      const section = make("div", {}, slide.element.querySelector("template")?.content.cloneNode(true) ?? "");
       section.querySelectorAll("img").forEach((picture) => picture.remove());
       const steps = slide.steps > 0 ? `, step ${step} of ${slide.steps}` : "";
-      const head = make("div", make("h1", titleOf(slide)), make("p", `Slide ${place}${steps}`), ...slide.answers(step),
-        make("p", make("b", "Next: "), next ? titleOf(next) : "the end"), make("hr"));
+      const head = make("div", {}, make("h1", {}, titleOf(slide)), make("p", {}, `Slide ${place}${steps}`),
+        ...slide.answers(step), make("p", {}, make("b", {}, "Next: "), next ? titleOf(next) : "the end"), make("hr"));
       latest = { place, html: head.innerHTML + section.innerHTML };
       channel.postMessage(latest);
     }
@@ -44,7 +40,7 @@ const SlideNotes = (() => {
     const main = document.querySelector("main");
     document.title = "Speaker's notes";
     main.classList.add("notes");
-    main.replaceChildren(make("p", "The notes appear when the window that opened them shows a lecture."));
+    main.replaceChildren(make("p", {}, "The notes appear when the window that opened them shows a lecture."));
     channel.onmessage = ({ data: { place, html } }) => {
       if (!html) return;
       main.innerHTML = html;

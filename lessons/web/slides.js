@@ -14,11 +14,7 @@
   const TAP_PX = 10;
   const WAYS = { PageDown: 1, " ": 1, ArrowRight: 1, ArrowDown: 1, PageUp: -1, ArrowLeft: -1, ArrowUp: -1 };
 
-  function make(tag, properties, ...children) {
-    const element = Object.assign(document.createElement(tag), properties);
-    element.append(...children.filter(Boolean));
-    return element;
-  }
+  const { make } = Elements;
 
   const all = (selector, within = document) => [...within.querySelectorAll(selector)];
   const lecture = document.querySelector(".deck");

@@ -6,7 +6,7 @@
 (() => {
   if (!/\/tour(\.html)?$/.test(location.pathname)) return;
 
-  const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const { make } = Elements;
 
   // The elements beside a figure in one direction, and the heading at which they end.
   function upToHeading(figure, direction) {

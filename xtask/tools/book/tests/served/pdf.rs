@@ -46,9 +46,10 @@ fn a_pdf_without_recordings_is_written_and_the_lessons_without_pictures_are_name
     let plays = r#"example = [{ name = "a_run", title = "A run", step = [{ at_us = 0, says = "It begins." }] }]"#;
     checkout.write("lessons/plays/vote.toml", plays);
     checkout.write("lessons/src/ch02/vote.md", "# Vote {#vote}\n\n{{#example vote/a_run}}\n");
+    checkout.write("lessons/web/elements.js", include_str!("../../../../../lessons/web/elements.js"));
     checkout.write("lessons/web/examples.js", include_str!("../../../../../lessons/web/examples.js"));
     checkout.write("lessons/web/paper.js", include_str!("../../../../../lessons/web/paper.js"));
-    let scripts = "output.html.additional-js = [\"web/examples.js\", \"web/paper.js\"]\n[book]";
+    let scripts = "output.html.additional-js = [\"web/elements.js\", \"web/examples.js\", \"web/paper.js\"]\n[book]";
     checkout.replace("lessons/book.toml", "[book]", scripts);
     let output = checkout.command().arg("--pdf").output().expect("it starts");
     let told = String::from_utf8_lossy(&output.stderr);

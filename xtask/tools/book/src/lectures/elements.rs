@@ -155,6 +155,8 @@ impl Lesson {
     }
 
     /// From `start` to the line that closes the next element with this tag. Markdown leaves HTML unparsed.
+    ///
+    /// A parser such as `scraper` does not tell where in the text an element ends, and the Markdown in it is cut by place.
     fn up_to_closing(&self, start: usize, tag: &str) -> Option<Range<usize>> {
         let mut opened = 0;
         let mut closed = 0;

@@ -4,7 +4,7 @@
 //! - [`Ran`]: what a command has printed, and how it has ended.
 //! - [`skip`]: ends a test that can't run on this machine, so that it does not count as passed.
 //! - [`browser`]: Chromium, driven by WebDriver.
-//! - [`git`]: repositories.
+//! - [`git`]: repositories with a few commits.
 //! - [`help`]: the pages of help that `cargo xtask` has stored.
 //! - [`recorded`]: the files that releases have written.
 //!

@@ -2,7 +2,7 @@
 
 use std::time::SystemTime;
 
-use jiff::Timestamp;
+use chrono::{DateTime, SecondsFormat, Utc};
 use serde::{Deserialize, Serialize};
 
 use crate::entry::Entry;
@@ -73,7 +73,7 @@ fn row(platform: Platform, entry: &Entry<'_>, now: SystemTime) -> Vec<String> {
 /// A time for Moodle's column "Last modified (grade)". Its import skips a row whose grade has changed since then, and reads
 /// the cell with PHP's `strtotime`. That takes `-` and most languages for 1970, and this form alike in every time zone.
 pub(crate) fn last_modified(time: SystemTime) -> String {
-    format!("{:.0}", Timestamp::try_from(time).unwrap_or(Timestamp::MAX))
+    DateTime::<Utc>::from(time).to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
 /// What to do with the file.

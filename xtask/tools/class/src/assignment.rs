@@ -27,7 +27,6 @@ pub mod late;
 pub(crate) mod number;
 mod plan;
 mod spelling;
-pub(crate) mod time;
 mod up_to;
 pub mod zone;
 

@@ -39,7 +39,7 @@ pub enum About {
 
 impl Doubt {
     pub(crate) fn time(earliest: Option<Time>, latest: Option<Time>, why: impl Into<String>) -> Doubt {
-        let [earliest_s, latest_s] = [earliest, latest].map(|time| time.map(Time::timestamp));
+        let [earliest_s, latest_s] = [earliest, latest].map(|time| time.as_ref().map(Time::timestamp));
         Doubt { about: About::Time { earliest_s, latest_s }, why: why.into() }
     }
 

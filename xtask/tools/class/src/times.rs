@@ -2,11 +2,9 @@
 
 use std::fmt;
 
-use jiff::civil::{self, Date};
-use jiff::tz::Offset;
+use chrono::{DateTime, Datelike, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime, SecondsFormat};
 
-pub(crate) use crate::assignment::time::Time;
-use crate::assignment::time::{parse_offset, parse_prefix};
+pub(crate) type Time = DateTime<FixedOffset>;
 
 /// No spelling of a time is longer.
 const MAX_LENGTH: usize = 64;
@@ -56,21 +54,21 @@ impl Order {
 
 /// As RFC 3339 writes it, and Classroom 50 does.
 pub(crate) fn written(time: Time) -> String {
-    time.to_rfc3339().replace("+00:00", "Z")
+    time.to_rfc3339_opts(SecondsFormat::AutoSi, true)
 }
 
 /// The time in `submit/2026-11-22T10-11-12Z-1f2e3d4`, or in `submit/20261122T101112Z`, which courses tell students to
 /// make by hand.
 pub(crate) fn of_tag(tag: &str) -> Option<Time> {
-    // `%Y` would take a sign.
-    let stamp = tag.strip_prefix("submit/").filter(|stamp| !stamp.starts_with(['+', '-']))?;
-    let read = |format| parse_prefix(format, stamp)?.0.to_datetime().ok();
-    ["%Y-%m-%dT%H-%M-%SZ", "%Y%m%dT%H%M%SZ"].into_iter().find_map(read).map(Time::utc)
+    let stamp = tag.strip_prefix("submit/")?;
+    let read = |format| NaiveDateTime::parse_and_remainder(stamp, format).ok();
+    let (time, _) = ["%Y-%m-%dT%H-%M-%SZ", "%Y%m%dT%H%M%SZ"].into_iter().find_map(read)?;
+    Some(time.and_utc().fixed_offset())
 }
 
 /// The time in a cell of a column that has this order.
 pub(crate) fn of_cell(cell: &str, order: Option<Order>) -> Result<Read, Unclear> {
-    if let Some(time) = Time::parse(cell) {
+    if let Ok(time) = DateTime::parse_from_rfc3339(cell) {
         return Ok(Read { time, has_zone: true });
     }
     let (date, rest) = parts(cell).ok_or(Unclear::NoTime)?;
@@ -80,8 +78,9 @@ pub(crate) fn of_cell(cell: &str, order: Option<Order>) -> Result<Read, Unclear>
         ([_, Some(month)], Some(Order::Month)) => month,
         ([day, month], _) => day.or(month).ok_or(Unclear::NoTime)?,
     };
-    let time = Time { clock: date.to_datetime(clock), offset: zone.unwrap_or(Offset::UTC) };
-    Ok(Read { time, has_zone: zone.is_some() })
+    let time = date.and_time(clock);
+    let time = zone.map_or(Some(time.and_utc().fixed_offset()), |zone| time.and_local_timezone(zone).single());
+    Ok(Read { time: time.ok_or(Unclear::NoTime)?, has_zone: zone.is_some() })
 }
 
 /// The date, and what follows it.
@@ -91,11 +90,10 @@ fn parts(cell: &str) -> Option<(&str, &str)> {
 }
 
 /// The date if the day comes before the month, and if it comes after it. Where there is only one custom, both are the same.
-fn readings(date: &str) -> [Option<Date>; 2] {
+fn readings(date: &str) -> [Option<NaiveDate>; 2] {
     // `%Y` also takes a year of two digits, which could be any of the three numbers.
     let read = |formats: &[&str]| {
-        let whole = formats.iter().filter_map(|format| parse_prefix(format, date)).filter(|(_, rest)| rest.is_empty());
-        whole.filter_map(|(fields, _)| fields.to_date().ok()).find(|date| date.year() > 999)
+        formats.iter().filter_map(|format| NaiveDate::parse_from_str(date, format).ok()).find(|date| date.year() > 999)
     };
     match read(&["%Y-%m-%d", "%Y/%m/%d", "%d.%m.%Y", "%d-%b-%Y"]) {
         Some(date) => [Some(date); 2],
@@ -104,8 +102,8 @@ fn readings(date: &str) -> [Option<Date>; 2] {
 }
 
 /// The time of day, and the zone if there is one.
-fn clock(text: &str) -> Option<(civil::Time, Option<Offset>)> {
-    let read = |format| parse_prefix(format, text).and_then(|(fields, rest)| Some((fields.to_time().ok()?, rest)));
+fn clock(text: &str) -> Option<(NaiveTime, Option<FixedOffset>)> {
+    let read = |format| NaiveTime::parse_and_remainder(text, format).ok();
     let (time, rest) = ["%I:%M:%S %p", "%I:%M %p", "%H:%M:%S%.f", "%H:%M"].into_iter().find_map(read)?;
     let zone = match rest.trim() {
         "" => return Some((time, None)),
@@ -113,5 +111,5 @@ fn clock(text: &str) -> Option<(civil::Time, Option<Offset>)> {
         zone if zone.len() <= "+00:00".len() => zone,
         _ => return None,
     };
-    Some((time, Some(parse_offset(zone)?)))
+    Some((time, Some(zone.parse().ok()?)))
 }

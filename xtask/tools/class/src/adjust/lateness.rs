@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use jiff::SignedDuration;
-use jiff::tz::Offset;
+use chrono::{DateTime, TimeDelta};
 
 use crate::assignment::late::{IfUnclear, LateRule, Time, days_in, days_late};
 use crate::assignment::zone::Zone;
@@ -12,10 +11,10 @@ use crate::model::{Origin, Platform};
 use crate::overrides::{ClassDecisions, Timing};
 
 /// Where the deadline is not known, a tag is doubted if it is more than this after its commit.
-const USUAL_DELAY_OF_A_TAG: SignedDuration = SignedDuration::from_hours(1);
+const USUAL_DELAY_OF_A_TAG: TimeDelta = TimeDelta::hours(1);
 
 /// No clock is changed by more.
-const CHANGE_OF_CLOCKS: SignedDuration = SignedDuration::from_hours(2);
+const CHANGE_OF_CLOCKS: TimeDelta = TimeDelta::hours(2);
 
 /// The numbers of days late that the evidence allows.
 #[derive(Clone)]
@@ -80,7 +79,7 @@ impl Days {
         let mut causes = Vec::new();
         for Doubt { about, why } in doubts {
             let &About::Time { earliest_s, latest_s } = about else { continue };
-            let days = |time_s: i64| days_at(Time::from_timestamp(time_s)).or(Some(assumed));
+            let days = |time_s: i64| days_at(DateTime::from_timestamp(time_s, 0)?.fixed_offset()).or(Some(assumed));
             let ends = [earliest_s.and_then(days).unwrap_or(0), latest_s.and_then(days).unwrap_or(u32::MAX)];
             causes.push((Unclear::Evidence(why.clone()), ends));
         }
@@ -132,10 +131,10 @@ fn of_classroom_50(
     days_at: impl Fn(Time) -> Option<u32>,
 ) -> Vec<(Unclear, [u32; 2])> {
     let mut causes = Vec::new();
-    let tagged = origin.tagged.as_ref().and_then(|time| Time::parse(time));
+    let tagged = origin.tagged.as_ref().and_then(|time| DateTime::parse_from_rfc3339(time).ok());
     if let (Some(tagged), Some(committed)) = (tagged, times.handed_in) {
         let by_tag = days_at(tagged).or((tagged - committed > USUAL_DELAY_OF_A_TAG).then_some(u32::MAX));
-        let [committed, tagged] = [committed, tagged].map(|time| crate::times::written(time.with_offset(Offset::UTC)));
+        let [committed, tagged] = [committed, tagged].map(|time| crate::times::written(time.to_utc().fixed_offset()));
         let why = format!(
             "The commit is dated {committed}, but its tag {tagged}. The repository's Activity page has the time of the push."
         );
@@ -192,7 +191,7 @@ pub(super) struct Times {
 impl Times {
     /// An extension in the overrides counts first. One on the platform only ever makes the deadline later.
     fn of(origin: Option<&Origin>, rule: &LateRule, zone: Option<&Zone>, decided: Option<Timing>) -> Times {
-        let time = |field: fn(&Origin) -> &Option<String>| Time::parse(field(origin?).as_ref()?);
+        let time = |field: fn(&Origin) -> &Option<String>| DateTime::parse_from_rfc3339(field(origin?).as_ref()?).ok();
         let usual = rule.due().or_else(|| time(|origin| &origin.due));
         let (due, is_extended) = match (decided, time(|origin| &origin.extended_to)) {
             (Some(Timing::Extension(until)), _) => (Some(until), false),
@@ -201,7 +200,7 @@ impl Times {
         };
         let shown = |time: Time| match (zone, due) {
             (Some(zone), _) => zone.to_local(time),
-            (None, Some(due)) => time.with_offset(due.offset),
+            (None, Some(due)) => time.with_timezone(due.offset()),
             (None, None) => time,
         };
         let handed_in = time(|origin| &origin.handed_in).map(shown);

@@ -2,7 +2,6 @@ use serde_json::Value;
 
 use super::*;
 use crate::assignment::Visibility;
-use crate::assignment::late::Time;
 use crate::formats::fixture::{self, UNLUCKY};
 use crate::formats::{classroom50, csv, github, gradescope, json, junit, table};
 use crate::model::{ExtraCredit, NotGraded, Origin, Override, Platform, Student, hundredths, sum};
@@ -170,7 +169,7 @@ fn extra_credit_is_added_to_the_checks_or_the_override_and_every_format_tells_it
 fn an_extension_moves_the_deadline_and_stated_days_count_before_all_else() {
     let rule = rule(Some("2026-11-20T00:00:00Z"));
     let percent = |timing| penalty(report(Some(true), Some("2026-11-22T12:00:00Z")), &rule, timing).0;
-    let until = |time: &str| Some(Timing::Extension(Time::parse(time).unwrap()));
+    let until = |time: &str| Some(Timing::Extension(time.parse().unwrap()));
     assert_eq!(percent(None), 25.0);
     assert_eq!([until("2026-11-22T00:00:00Z"), until("2026-11-23T00:00:00Z")].map(percent), [10.0, 0.0]);
     assert_eq!([0, 2].map(|days| percent(Some(Timing::DaysLate(days)))), [0.0, 20.0]);
@@ -183,7 +182,7 @@ fn without_a_time_the_platform_is_believed_and_the_instructor_is_told_what_is_no
     let flat = LateRule { max_percent: 10.0, ..rule(None) };
     assert_eq!(penalty(report(Some(true), None), &flat, None), (10.0, String::new()));
     assert_eq!(penalty(report(Some(false), None), &rule(None), None), (0.0, String::new()));
-    let extension = Some(Timing::Extension(Time::parse("2026-11-22T00:00:00Z").unwrap()));
+    let extension = Some(Timing::Extension("2026-11-22T00:00:00Z".parse().unwrap()));
     for (late, timing) in [(None, None), (Some(true), extension)] {
         let (percent, message) = penalty(report(late, None), &rule(None), timing);
         assert!(percent == 0.0 && message.contains("are assumed"), "{message}");
@@ -301,7 +300,7 @@ fn the_grace_period_moves_the_end_of_each_day_and_free_days_cost_nothing() {
 
 #[test]
 fn grace_and_free_days_follow_an_extension_and_stated_days_may_be_free() {
-    let extension = Some(Timing::Extension(Time::parse("2026-11-23T12:00:00Z").unwrap()));
+    let extension = Some(Timing::Extension("2026-11-23T12:00:00Z".parse().unwrap()));
     let percent = |time, timing| penalty(report(None, Some(time)), &lenient(), timing).0;
     assert_eq!(["2026-11-25T12:15:00Z", "2026-11-25T12:16:00Z"].map(|time| percent(time, extension)), [0.0, 10.0]);
     assert_eq!([2, 3].map(|days| percent("2026-11-29T00:00:00Z", Some(Timing::DaysLate(days)))), [0.0, 10.0]);

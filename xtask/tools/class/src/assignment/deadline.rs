@@ -1,12 +1,9 @@
 //! The moment that a written deadline means. It never depends on the time zone of the machine.
 
-use jiff::SignedDuration;
-use jiff::civil::DateTime;
-use jiff::tz::Offset;
+use chrono::{DateTime, MappedLocalTime, NaiveDateTime, TimeDelta};
 
 use super::spelling::{self, ParsedDeadline};
-use super::time::{Time, parse_offset, parse_prefix};
-use super::zone::Zone;
+use super::zone::{Time, Zone};
 
 /// Abbreviations with one usual meaning, each with a zone that uses it. `CST`, `IST` and `BST` have several.
 const ABBREVIATIONS: [(&[&str], &str); 9] = [
@@ -38,28 +35,20 @@ pub(crate) struct Deadline {
 pub(super) fn read(text: &str, zone: Option<&Zone>) -> Result<Deadline, String> {
     let text = intake::excerpt(text.trim());
     let wrong = |why: String| format!("`{text}` {why}");
-    let spelled = match Time::parse(&text).or_else(|| compact(&text)) {
-        Some(Time { clock, offset }) => ParsedDeadline { clock, offset: Some(offset), place: None, abbreviation: None },
-        None => spelling::read(&text).map_err(wrong)?,
+    let standard = DateTime::parse_from_rfc3339(&text).or_else(|_| DateTime::parse_from_str(&text, "%Y%m%dT%H%M%S%#z"));
+    let spelled = match standard {
+        Ok(time) => {
+            ParsedDeadline { clock: time.naive_local(), offset: Some(*time.offset()), place: None, abbreviation: None }
+        }
+        Err(_) => spelling::read(&text).map_err(wrong)?,
     };
     let zone = spelled.place.as_deref().map(Zone::from_input).transpose()?.or_else(|| zone.cloned());
     Ok(Deadline { time: moment(&spelled, zone.as_ref()).map_err(wrong)?, zone })
 }
 
-/// From `20261120T225900Z`, or with an offset such as `+01` or `+0100`.
-fn compact(text: &str) -> Option<Time> {
-    let (fields, offset) = parse_prefix("%Y%m%dT%H%M%S", text).filter(|_| !text.starts_with(['+', '-']))?;
-    let offset = match offset.trim_start() {
-        "Z" | "z" => Offset::UTC,
-        hours if hours.trim_end_matches(':').chars().count() == 3 => parse_offset(&format!("{hours}00"))?,
-        offset => parse_offset(offset)?,
-    };
-    Some(Time { clock: fields.to_datetime().ok()?, offset })
-}
-
 fn moment(spelled: &ParsedDeadline, zone: Option<&Zone>) -> Result<Time, String> {
     let clock = spelled.clock;
-    let exact = spelled.offset.map(|offset| Time { clock, offset });
+    let exact = spelled.offset.and_then(|offset| clock.and_local_timezone(offset).single());
     match (exact, &spelled.abbreviation, zone) {
         (Some(time), Some(word), _) => match abbreviated(clock, word, zone)? {
             other if other == time => Ok(time),
@@ -73,20 +62,20 @@ fn moment(spelled: &ParsedDeadline, zone: Option<&Zone>) -> Result<Time, String>
     }
 }
 
-fn missing_zone_message(clock: DateTime) -> String {
-    format!("End it with your offset from UTC, as in {}+01:00. {NAME_A_ZONE}", clock.strftime("%Y-%m-%dT%H:%M:%S"))
+fn missing_zone_message(clock: NaiveDateTime) -> String {
+    format!("End it with your offset from UTC, as in {}+01:00. {NAME_A_ZONE}", clock.format("%Y-%m-%dT%H:%M:%S"))
 }
 
-fn local(clock: DateTime, zone: &Zone) -> Result<Time, String> {
+fn local(clock: NaiveDateTime, zone: &Zone) -> Result<Time, String> {
     let name = zone.name();
-    match zone.moments(clock)[..] {
-        [time] => Ok(time),
-        [first, second] => Err(format!(
+    match zone.moments(clock) {
+        MappedLocalTime::Single(time) => Ok(time),
+        MappedLocalTime::Ambiguous(first, second) => Err(format!(
             "comes twice in {name}, because the clocks go back.\n\nWrite {} for the first, or {} for the second.",
             first.to_rfc3339(),
             second.to_rfc3339()
         )),
-        _ => Err(format!(
+        MappedLocalTime::None => Err(format!(
             "does not exist in {name}, because the clocks go forward.\n\nWrite a time before or after the change."
         )),
     }
@@ -94,20 +83,22 @@ fn local(clock: DateTime, zone: &Zone) -> Result<Time, String> {
 
 /// Refuses the offset of summer in winter, and the other way round: it was copied from another term's file.
 fn check_season(time: Time, zone: &Zone) -> Result<Time, String> {
-    let offset_after = |days: i64| zone.to_local(time + SignedDuration::from_hours(24 * days)).offset;
-    let written = time.offset;
+    let offset_after = |days| *zone.to_local(time + TimeDelta::days(days)).offset();
+    let written = *time.offset();
     let right = offset_after(0);
-    if written != right && !written.is_zero() && [91, 182, 273].map(offset_after).contains(&written) {
+    if written != right && written.local_minus_utc() != 0 && [91, 182, 273].map(offset_after).contains(&written) {
         let name = zone.name();
-        let [written, right] = [time, zone.to_local(time)].map(|time| time.format("%:z"));
         return Err(format!("has the offset {written}, but {name} has {right} at that time.\n\nLeave the offset out."));
     }
     Ok(time)
 }
 
 /// People write `EST` in summer too, and mean what their clocks show. So an abbreviation has to fit the season.
-fn abbreviated(clock: DateTime, word: &str, zone: Option<&Zone>) -> Result<Time, String> {
-    let called_so = |zone: &Zone| zone.moments(clock).into_iter().find(|time| zone.abbreviation(*time) == word);
+fn abbreviated(clock: NaiveDateTime, word: &str, zone: Option<&Zone>) -> Result<Time, String> {
+    let called_so = |zone: &Zone| {
+        let moments = zone.moments(clock);
+        [moments.earliest(), moments.latest()].into_iter().flatten().find(|time| zone.abbreviation(*time) == word)
+    };
     if let Some(time) = zone.and_then(called_so) {
         return Ok(time);
     }

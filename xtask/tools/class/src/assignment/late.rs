@@ -1,13 +1,13 @@
 //! The late penalty of an assignment: its table `[late]`.
 
-use jiff::SignedDuration;
+use chrono::{DateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
 use system::Failure;
 use toml::{Spanned, Value};
 
 use super::file::TomlFile;
 use super::number::Number;
-pub use super::time::Time;
+pub use super::zone::Time;
 use super::zone::Zone;
 
 const DAY_S: i64 = 24 * 60 * 60;
@@ -62,7 +62,7 @@ fn is_zero(count: &u32) -> bool {
 impl LateRule {
     /// The deadline, if there is one.
     pub fn due(&self) -> Option<Time> {
-        Time::parse(self.due.as_ref()?)
+        DateTime::parse_from_rfc3339(self.due.as_ref()?).ok()
     }
 
     /// The time zone, if there is one.
@@ -72,7 +72,7 @@ impl LateRule {
 
     /// The time from which the days late are counted, for work that was handed in at this time.
     pub fn less_grace(&self, handed_in: Time) -> Time {
-        handed_in - SignedDuration::from_mins(self.grace_minutes.into())
+        handed_in - TimeDelta::minutes(self.grace_minutes.into())
     }
 
     /// The percentage of the earned points that it costs to be `days` days late, the free ones included.
@@ -84,7 +84,7 @@ impl LateRule {
 
 /// How many periods of 24 hours have begun after the deadline. Parts of a second don't count.
 pub fn days_late(handed_in: Time, deadline: Time) -> u32 {
-    let late_s = (handed_in - deadline).as_secs().max(0);
+    let late_s = (handed_in - deadline).num_seconds().max(0);
     u32::try_from((late_s + DAY_S - 1) / DAY_S).unwrap_or(u32::MAX)
 }
 
@@ -99,7 +99,7 @@ pub fn days_in(zone: &Zone, handed_in: Time, deadline: Time) -> u32 {
 
 /// A moment for people: `20 November 2026 at 23:59:59 (UTC+01:00)`.
 pub fn format_time(time: Time) -> String {
-    let offset = if time.offset.is_zero() { String::new() } else { time.format("%:z") };
+    let offset = if time.offset().local_minus_utc() == 0 { String::new() } else { time.offset().to_string() };
     format!("{} (UTC{offset})", time.format("%-d %B %Y at %H:%M:%S"))
 }
 

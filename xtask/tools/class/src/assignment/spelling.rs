@@ -2,18 +2,15 @@
 //!
 //! Nothing is guessed. A spelling with two meanings is refused, and so is a word that is not understood.
 
-use jiff::SignedDuration;
-use jiff::civil::{Date, DateTime, Weekday};
-use jiff::fmt::strtime::BrokenDownTime;
-use jiff::tz::Offset;
+use chrono::{Datelike, FixedOffset, Month, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Weekday};
 
 /// What is written, before any time zone is looked up.
 #[derive(Debug)]
 pub(super) struct ParsedDeadline {
     /// What the clock and the calendar show.
-    pub clock: DateTime,
+    pub clock: NaiveDateTime,
     /// `+01:00`, `Z`, `UTC-5`.
-    pub offset: Option<Offset>,
+    pub offset: Option<FixedOffset>,
     /// `Europe/Berlin`.
     pub place: Option<String>,
     /// `CET`, in capitals.
@@ -30,7 +27,7 @@ pub(super) fn read(text: &str) -> Result<ParsedDeadline, String> {
     words(text).iter().try_for_each(|word| parts.add(word)).ok_or(NO_DATE)?;
     let date = parts.date()?;
     if parts.weekday.is_some_and(|weekday| weekday != date.weekday()) {
-        return Err(format!("names the wrong day: {date} is a {}.\n\nCorrect one of the two.", date.strftime("%A")));
+        return Err(format!("names the wrong day: {date} is a {}.\n\nCorrect one of the two.", date.format("%A")));
     }
     let ends = format!("Write {date}T23:59:59 for the end of that day, or {date}T00:00:00 for its start.");
     let since_midnight = match parts.time {
@@ -39,7 +36,7 @@ pub(super) fn read(text: &str) -> Result<ParsedDeadline, String> {
         None => return Err(format!("has no time of day.\n\n{ends}")),
     };
     let Parts { offset, place, abbreviation, .. } = parts;
-    Ok(ParsedDeadline { clock: DateTime::from(date).saturating_add(since_midnight), offset, place, abbreviation })
+    Ok(ParsedDeadline { clock: date.and_time(NaiveTime::MIN) + since_midnight, offset, place, abbreviation })
 }
 
 /// The words, in small letters. `am` and `pm` are joined to their time.
@@ -66,7 +63,7 @@ fn words(text: &str) -> Vec<String> {
 #[derive(Clone, Copy)]
 enum TimeOfDay {
     /// So long after the start of the day; at most 24 hours.
-    After(SignedDuration),
+    After(TimeDelta),
     /// `midnight` or `12 am`. People mean the start of the day by it, or its end.
     Midnight,
 }
@@ -75,10 +72,10 @@ enum TimeOfDay {
 struct Parts {
     /// The numbers of the date, as they are written.
     numbers: Vec<String>,
-    month: Option<i8>,
+    month: Option<Month>,
     weekday: Option<Weekday>,
     time: Option<TimeOfDay>,
-    offset: Option<Offset>,
+    offset: Option<FixedOffset>,
     place: Option<String>,
     abbreviation: Option<String>,
 }
@@ -90,11 +87,6 @@ fn once<T>(slot: &mut Option<T>, value: T) -> Option<()> {
 
 fn number(text: &str) -> Option<u32> {
     text.parse().ok().filter(|_| text.bytes().all(|byte| byte.is_ascii_digit()))
-}
-
-/// The month or the day of the week with this name, in full or in three letters.
-fn named(word: &str) -> Option<BrokenDownTime> {
-    ["%B", "%b", "%A", "%a"].into_iter().find_map(|format| BrokenDownTime::parse(format, word).ok())
 }
 
 impl Parts {
@@ -112,7 +104,7 @@ impl Parts {
         }
         match word {
             "" | "-" | "at" | "on" | "of" | "the" => Some(()),
-            "noon" => once(&mut self.time, TimeOfDay::After(SignedDuration::from_hours(12))),
+            "noon" => once(&mut self.time, TimeOfDay::After(TimeDelta::hours(12))),
             "midnight" => once(&mut self.time, TimeOfDay::Midnight),
             _ if word.starts_with(['+', '-']) => None,
             _ if word.contains('/') && !word.contains(|c: char| c.is_ascii_digit()) => {
@@ -129,9 +121,9 @@ impl Parts {
         if number(digits).is_some() {
             self.numbers.push(digits.to_owned());
             Some(())
-        } else if let Some(month) = named(if part == "sept" { "sep" } else { part }).and_then(|it| it.month()) {
+        } else if let Ok(month) = (if part == "sept" { "sep" } else { part }).parse() {
             once(&mut self.month, month)
-        } else if let Some(weekday) = named(part).and_then(|it| it.weekday()) {
+        } else if let Ok(weekday) = part.parse() {
             once(&mut self.weekday, weekday)
         } else if self.time.is_some() && part.len() <= 4 && part.bytes().all(|byte| byte.is_ascii_alphabetic()) {
             once(&mut self.abbreviation, part.to_uppercase())
@@ -140,22 +132,22 @@ impl Parts {
         }
     }
 
-    fn date(&self) -> Result<Date, String> {
-        let date = |year: &str, month: Option<i8>, day: &str| {
-            Date::new(year.parse().ok().filter(|_| year.len() == 4)?, month?, day.parse().ok()?).ok()
+    fn date(&self) -> Result<NaiveDate, String> {
+        let date = |year: &str, month: Option<u32>, day: &str| {
+            NaiveDate::from_ymd_opt(year.parse().ok().filter(|_| year.len() == 4)?, month?, number(day)?)
         };
-        let month = self.month;
+        let month = self.month.map(|month| month.number_from_month());
         let readings = match (&self.numbers[..], month) {
             ([one, other], Some(_)) => [date(one, month, other), date(other, month, one)],
-            ([year, month, day], None) if year.len() == 4 => [date(year, month.parse().ok(), day), None],
-            ([one, other, year], None) => [date(year, other.parse().ok(), one), date(year, one.parse().ok(), other)],
+            ([year, month, day], None) if year.len() == 4 => [date(year, number(month), day), None],
+            ([one, other, year], None) => [date(year, number(other), one), date(year, number(one), other)],
             _ => [None, None],
         };
         match readings {
             [Some(one), Some(other)] if one != other => Err(format!(
                 "can be {} or {}.\n\nWrite the year first: {one} or {other}.",
-                one.strftime("%-d %B"),
-                other.strftime("%-d %B")
+                one.format("%-d %B"),
+                other.format("%-d %B")
             )),
             [Some(date), _] | [_, Some(date)] => Ok(date),
             [None, None] => Err(NO_DATE.to_owned()),
@@ -180,11 +172,11 @@ fn time_of_day(digits: &str, half: Option<&str>) -> Option<TimeOfDay> {
         (24, None) if rest_s == 0 => hour,
         _ => return None,
     };
-    Some(TimeOfDay::After(SignedDuration::from_secs((hour * 3600 + rest_s).into())))
+    Some(TimeOfDay::After(TimeDelta::seconds((hour * 3600 + rest_s).into())))
 }
 
 /// From `z`, `utc`, `+01:00`, `+0100`, `gmt+1`, or `aoe`: anywhere on Earth.
-fn offset(word: &str) -> Option<Offset> {
+fn offset(word: &str) -> Option<FixedOffset> {
     let signed = match word {
         "z" | "utc" | "gmt" => "+0",
         "aoe" => "-12",
@@ -197,8 +189,8 @@ fn offset(word: &str) -> Option<Offset> {
     let minutes = number(minutes).filter(|it| *it < 60)?;
     let seconds = i32::try_from(hours * 3600 + minutes * 60).ok()?;
     match sign {
-        "+" => Offset::from_seconds(seconds).ok(),
-        "-" => Offset::from_seconds(-seconds).ok(),
+        "+" => FixedOffset::east_opt(seconds),
+        "-" => FixedOffset::west_opt(seconds),
         _ => None,
     }
 }

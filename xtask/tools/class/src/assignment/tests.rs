@@ -107,7 +107,7 @@ fn the_fingerprint_changes_with_the_hidden_seeds_and_with_nothing_else() {
 fn a_late_penalty_is_a_percentage_and_its_deadline_has_a_time_zone() {
     let with = |late: &str| read(&format!("[[exercise]]\nid = \"first\"\n[late]\n{late}\n"));
     let rule = Plan::of(&with("percent_per_day = 40\ndue = 2026-11-20 23:59:59+01:00").unwrap()).late.unwrap();
-    assert_eq!(rule.due(), Some(late::Time::parse("2026-11-20T22:59:59Z").unwrap()));
+    assert_eq!(rule.due(), "2026-11-20T22:59:59Z".parse().ok());
     assert_eq!([0, 1, 3].map(|days| rule.percent(days)), [0.0, 40.0, 100.0]);
     for wrong in ["percent_per_day = -1", "percent_per_day = nan", "max_percent = 101\npercent_per_day = 1"] {
         assert!(with(wrong).unwrap_err().starts_with("hw.toml, line 4: a penalty can't be "), "{wrong}");

@@ -5,11 +5,9 @@
 
 use std::sync::LazyLock;
 
-use jiff::civil::DateTime;
-use jiff::tz::{AmbiguousOffset, TimeZone, TimeZoneDatabase};
-use jiff::{SignedDuration, Timestamp};
-
-use super::time::Time;
+use chrono::{DateTime, FixedOffset, MappedLocalTime, NaiveDateTime, TimeDelta};
+use jiff::Timestamp;
+use jiff::tz::{AmbiguousOffset, Offset, TimeZone, TimeZoneDatabase};
 
 /// The rules by which the clocks of a place are set.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,41 +56,50 @@ impl Zone {
 
     /// The same moment, as the clocks of this zone show it.
     pub fn to_local(&self, time: Time) -> Time {
-        time.with_offset(self.0.to_offset(nearest_timestamp(time)))
+        time.with_timezone(&fixed(self.0.to_offset(nearest_timestamp(time.timestamp()))))
     }
 
     /// What its time is called at that moment: `CET` or `CEST`.
     pub fn abbreviation(&self, time: Time) -> String {
-        self.0.to_offset_info(nearest_timestamp(time)).abbreviation().to_owned()
+        self.0.to_offset_info(nearest_timestamp(time.timestamp())).abbreviation().to_owned()
     }
 
-    /// When its clocks show this, in order: never if a change of clocks skips it, and twice if one repeats it.
-    pub fn moments(&self, clock: DateTime) -> Vec<Time> {
-        let at = |offset| Time { clock, offset };
-        match self.0.to_ambiguous_timestamp(clock).offset() {
-            AmbiguousOffset::Unambiguous { offset } => vec![at(offset)],
-            AmbiguousOffset::Fold { before, after } => vec![at(before), at(after)],
-            AmbiguousOffset::Gap { .. } => Vec::new(),
+    /// When its clocks show this: never if a change of clocks skips it, and twice if one repeats it.
+    pub fn moments(&self, clock: NaiveDateTime) -> MappedLocalTime<Time> {
+        let at = |offset| clock.and_local_timezone(fixed(offset));
+        match self.offsets(clock) {
+            AmbiguousOffset::Unambiguous { offset } => at(offset),
+            AmbiguousOffset::Fold { before, after } => (at(before).single().zip(at(after).single()))
+                .map_or(MappedLocalTime::None, |(first, second)| MappedLocalTime::Ambiguous(first, second)),
+            AmbiguousOffset::Gap { .. } => MappedLocalTime::None,
         }
     }
 
     /// The same time of day, `days` days of the calendar later. If that is skipped or repeated, the later reading counts.
     pub fn days_after(&self, time: Time, days: u32) -> Option<Time> {
-        let clock = self.to_local(time).clock.checked_add(SignedDuration::from_hours(24 * i64::from(days))).ok()?;
+        let clock = self.to_local(time).naive_local().checked_add_signed(TimeDelta::days(days.into()))?;
         let (AmbiguousOffset::Unambiguous { offset }
         | AmbiguousOffset::Fold { after: offset, .. }
-        | AmbiguousOffset::Gap { before: offset, .. }) = self.0.to_ambiguous_timestamp(clock).offset();
-        Some(Time { clock, offset })
+        | AmbiguousOffset::Gap { before: offset, .. }) = self.offsets(clock);
+        clock.and_local_timezone(fixed(offset)).single()
+    }
+
+    fn offsets(&self, clock: NaiveDateTime) -> AmbiguousOffset {
+        let clock = Offset::UTC.to_datetime(nearest_timestamp(clock.and_utc().timestamp()));
+        self.0.to_ambiguous_timestamp(clock).offset()
     }
 }
 
-fn nearest_timestamp(time: Time) -> Timestamp {
-    let since_1970 = SignedDuration::from_secs(time.timestamp());
-    Timestamp::from_duration(since_1970).unwrap_or(if since_1970.is_negative() {
-        Timestamp::MIN
-    } else {
-        Timestamp::MAX
-    })
+/// A moment, with the offset from UTC that it was written with. It is chrono's type, because those of jiff end before
+/// 31 December 9999, which people write for "never".
+pub type Time = DateTime<FixedOffset>;
+
+fn nearest_timestamp(seconds: i64) -> Timestamp {
+    Timestamp::from_second(seconds).unwrap_or(if seconds < 0 { Timestamp::MIN } else { Timestamp::MAX })
+}
+
+fn fixed(offset: Offset) -> FixedOffset {
+    FixedOffset::east_opt(offset.seconds()).expect("no zone is a day away from UTC")
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@
 use std::fmt;
 use std::time::SystemTime;
 
-use jiff::Timestamp;
+use chrono::{DateTime, SecondsFormat, Utc};
 use serde::Serialize;
 use system::Failure;
 
@@ -197,7 +197,7 @@ fn unit(graded: &Graded) -> u64 {
 
 /// A time as `2026-06-01T14:32:01Z`.
 fn utc(time: SystemTime) -> String {
-    format!("{:.0}", Timestamp::try_from(time).unwrap_or(Timestamp::MAX))
+    DateTime::<Utc>::from(time).to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
 #[cfg(test)]

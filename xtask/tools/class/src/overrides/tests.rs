@@ -2,7 +2,7 @@ use testkit::Scratch;
 
 use super::*;
 use crate::assignment::PlannedExercise;
-use crate::assignment::late::{LateRule, Time};
+use crate::assignment::late::LateRule;
 use crate::model::sum;
 
 const ODD_NAME: &str = "a\"b\\c\n\u{7f}\u{1b}";
@@ -43,7 +43,7 @@ fn entry(student: &str, exercise: &str, points: &str) -> String {
 fn the_example_in_the_messages_is_one() {
     let overrides = read(EXAMPLE.split_once('\n').expect("it has a heading").1).unwrap();
     assert_eq!(overrides.marks[&("ada".to_owned(), "raft".to_owned())].points, 32.0);
-    assert_eq!(overrides.timing["ada"].0, Timing::Extension(Time::parse("2026-11-23T22:59:59Z").unwrap()));
+    assert_eq!(overrides.timing["ada"].0, Timing::Extension("2026-11-23T22:59:59Z".parse().unwrap()));
     assert_eq!(overrides.timing["bob"], (Timing::DaysLate(2), "Sent by email on Sunday.".to_owned()));
 }
 
@@ -101,7 +101,7 @@ fn an_extension_is_spelled_like_a_deadline_in_the_zone_of_the_assignment() {
     let mut plan = plan();
     plan.late.as_mut().unwrap().time_zone = Some("Europe/Berlin".to_owned());
     let read = read_for(&plan, "[[extension]]\nstudent = 'ada'\nuntil = 'Nov 23, 2026 5 pm'\nreason = 'x'").unwrap();
-    assert_eq!(read.timing["ada"].0, Timing::Extension(Time::parse("2026-11-23T16:00:00Z").unwrap()));
+    assert_eq!(read.timing["ada"].0, Timing::Extension("2026-11-23T16:00:00Z".parse().unwrap()));
 }
 
 #[test]

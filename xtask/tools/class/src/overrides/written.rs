@@ -181,7 +181,6 @@ impl Reader<'_> {
         let time = self.file.deadline(until, zone.as_ref())?.time;
         match self.plan.late.as_ref().and_then(LateRule::due) {
             Some(due) if time < due => {
-                let due = due.format("%F %T%.f %:z");
                 let what = format!("this extension ends before the deadline, {due}.\n\nWrite a later time.");
                 Err(self.file.error_at(until.span(), &what))
             }

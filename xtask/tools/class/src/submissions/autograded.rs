@@ -6,8 +6,8 @@
 
 use std::path::{Path, PathBuf};
 
+use chrono::{SecondsFormat, TimeDelta};
 use intake::{Limit, excerpt};
-use jiff::SignedDuration;
 use serde::Deserialize;
 use system::Failure;
 
@@ -15,7 +15,6 @@ use super::Listing;
 use crate::assignment::late::{self, LateRule, Time};
 use crate::doubt::Doubt;
 use crate::model::{Origin, Platform, Student};
-use crate::times;
 
 const FILE: &str = "submission_metadata.json";
 
@@ -23,7 +22,7 @@ const FILE: &str = "submission_metadata.json";
 const LIMIT: Limit = Limit { what: "Gradescope's metadata of a submission", size_mib: 256 };
 
 /// Gradescope's dates are whole minutes, and a deadline may be the last second of one.
-const MINUTE: SignedDuration = SignedDuration::from_mins(1);
+const MINUTE: TimeDelta = TimeDelta::minutes(1);
 
 #[derive(Deserialize)]
 struct Metadata {
@@ -54,13 +53,13 @@ impl TryFrom<String> for Stamp {
     type Error = String;
 
     fn try_from(text: String) -> Result<Stamp, String> {
-        Time::parse(&text).map(Stamp).ok_or_else(|| format!("`{}` is not a time", excerpt(&text)))
+        Time::parse_from_rfc3339(&text).map(Stamp).map_err(|_| format!("`{}` is not a time", excerpt(&text)))
     }
 }
 
 impl Stamp {
     fn written(self) -> String {
-        times::written(self.0.whole_seconds())
+        self.0.to_rfc3339_opts(SecondsFormat::Secs, true)
     }
 }
 
@@ -136,8 +135,7 @@ impl Metadata {
         let ours = rule.due()?;
         let theirs = self.usual().due_date?.0;
         ((ours - theirs).abs() >= MINUTE).then(|| {
-            let theirs = late::format_time(theirs.with_offset(ours.offset));
-            let ours = late::format_time(ours);
+            let theirs = late::format_time(theirs.with_timezone(ours.offset())); let ours = late::format_time(ours);
             format!("Gradescope's due date is {theirs}, but `due` counts, which is {ours}. Leave it out to follow Gradescope.")
         })
     }

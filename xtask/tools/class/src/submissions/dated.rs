@@ -5,12 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::civil::{self, DateTime};
+use chrono::{Datelike, NaiveDate, NaiveDateTime};
 
 use super::found::Found;
 use super::walk::Location;
 use super::{short_list, shown};
-use crate::assignment::time::parse_prefix;
 use crate::doubt::Doubt;
 
 /// How many uploads of a student are opened. Each has the limits of a whole submission.
@@ -25,7 +24,7 @@ const SEPARATORS: [char; 3] = [' ', '_', '-'];
 struct Dated<'n> {
     stem: &'n str,
     /// None if the date is in an unknown language.
-    time: Option<DateTime>,
+    time: Option<NaiveDateTime>,
     rest: &'n str,
 }
 
@@ -58,12 +57,9 @@ fn numbers(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The time with which a text begins, and what follows it. A file's name has no colons: `926 PM`, `21-26-03`.
-fn time(text: &str) -> Option<(DateTime, &str)> {
-    let formats = ["%Y-%m-%d", "%B %d, %Y", "%b %d, %Y", "%d %B %Y", "%d %b %Y", "%d %B, %Y", "%d %b, %Y"];
-    let (date, after) = formats.into_iter().find_map(|format| {
-        let (fields, after) = parse_prefix(format, text)?;
-        Some((fields.to_date().ok().filter(|date| date.year() >= 2000)?, after))
-    })?;
+fn time(text: &str) -> Option<(NaiveDateTime, &str)> {
+    let read = |format| NaiveDate::parse_and_remainder(text, format).ok().filter(|(date, _)| date.year() >= 2000);
+    let (date, after) = ["%Y-%m-%d", "%B %d, %Y", "%d %B %Y", "%d %B, %Y"].into_iter().find_map(read)?;
     let rest = after.trim_start_matches(|c: char| c.is_ascii_digit() || " _-.:".contains(c));
     let digits: String = numbers(&after[..after.len() - rest.len()]).collect();
     let clock = match digits.len() {
@@ -76,8 +72,7 @@ fn time(text: &str) -> Option<(DateTime, &str)> {
         (hour, _, Some(rest)) => (hour % 12 + 12, rest),
         (hour, ..) => (hour, rest),
     };
-    let time = civil::Time::new(hour as i8, (clock / 100 % 100) as i8, (clock % 100) as i8, 0);
-    Some(time.map_or((date.into(), after), |time| (date.to_datetime(time), rest)))
+    Some(date.and_hms_opt(hour, clock / 100 % 100, clock % 100).map_or((date.into(), after), |time| (time, rest)))
 }
 
 /// Makes one submission of the uploads of a student, and doubts those that may be of one student.
@@ -89,7 +84,7 @@ pub(super) fn join_uploads(found: Vec<Found>) -> Vec<Found> {
     let is_common = by_stem.len() == 1;
     for (stem, mut uploads) in by_stem {
         uploads.sort_by_key(|one| std::cmp::Reverse(parts(one).time));
-        let times: BTreeSet<DateTime> = uploads.iter().filter_map(|one| parts(one).time).collect();
+        let times: BTreeSet<NaiveDateTime> = uploads.iter().filter_map(|one| parts(one).time).collect();
         let rests: BTreeSet<&str> = uploads.iter().map(|one| parts(one).rest).collect();
         let has_id = !is_common && numbers(&stem).any(|number| number.len() >= MIN_ID_DIGITS);
         if has_id && (uploads.len() == 1 || times.len() == uploads.len() && rests.len() == 1) {

@@ -3,11 +3,11 @@
 //! Moodle writes them with `userdate`, in the format `strftimedaydatetime` of the user's language pack. They have no
 //! seconds and no time zone. A spreadsheet may have rewritten them in numbers since.
 
-use jiff::civil::{self, Date, DateTime};
+use chrono::{NaiveDate, NaiveDateTime, NaiveTime};
 use spreadsheet::headings::folded;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::times::{self, Order, Read, Time, Unclear};
+use crate::times::{self, Order, Read, Unclear};
 
 /// The names of the months as they stand in a date, without accents. Some packs abbreviate them.
 ///
@@ -36,13 +36,13 @@ pub(super) fn read(text: &str, order: Option<Order>) -> Result<Read, Unclear> {
     match times::of_cell(text, order) {
         Err(Unclear::NoTime) => {
             let clock = in_words(text).ok_or(Unclear::NoTime)?;
-            Ok(Read { time: Time::utc(clock), has_zone: false })
+            Ok(Read { time: clock.and_utc().fixed_offset(), has_zone: false })
         }
         read => read,
     }
 }
 
-fn in_words(text: &str) -> Option<DateTime> {
+fn in_words(text: &str) -> Option<NaiveDateTime> {
     let tokens = tokens(&text.to_lowercase());
     let clock = tokens.iter().position(|token| token.contains(':'))?;
     let numbers: Vec<usize> = (0..clock).filter(|at| tokens[*at].starts_with(|c: char| c.is_ascii_digit())).collect();
@@ -55,9 +55,9 @@ fn in_words(text: &str) -> Option<DateTime> {
     };
     // Other calendars have other years.
     let year = tokens[year].parse().ok().filter(|year| (2000..2200).contains(year))?;
-    let date = Date::new(year, month, tokens[day].parse().ok()?).ok()?;
+    let date = NaiveDate::from_ymd_opt(year, month, tokens[day].parse().ok()?)?;
     let before = &tokens[numbers.last()? + 1..clock];
-    Some(date.to_datetime(time_of_day(before, &tokens[clock], &tokens[clock + 1..].concat())?))
+    Some(date.and_time(time_of_day(before, &tokens[clock], &tokens[clock + 1..].concat())?))
 }
 
 /// The words and the numbers. A time of day is one number.
@@ -69,7 +69,7 @@ fn tokens(text: &str) -> Vec<String> {
     runs.filter(|run| run.starts_with(char::is_alphanumeric)).collect()
 }
 
-fn month_called(word: &str) -> Option<i8> {
+fn month_called(word: &str) -> Option<u32> {
     let word = folded(word);
     if word.chars().count() < 3 {
         return None;
@@ -79,9 +79,9 @@ fn month_called(word: &str) -> Option<i8> {
 }
 
 /// An unknown word after the clock may mean the afternoon, so the time is not read then.
-fn time_of_day(before: &[String], clock: &str, after: &str) -> Option<civil::Time> {
+fn time_of_day(before: &[String], clock: &str, after: &str) -> Option<NaiveTime> {
     let has = |marks: [&str; 4]| marks.iter().any(|mark| after == *mark || before.iter().any(|word| word == mark));
-    let fields: Vec<i8> = clock.split(':').map(|field| field.parse().ok()).collect::<Option<_>>()?;
+    let fields: Vec<u32> = clock.split(':').map(|field| field.parse().ok()).collect::<Option<_>>()?;
     let ([hour, minute] | [hour, minute, _]) = fields[..] else { return None };
     let hour = match hour {
         ..=12 if has(BEFORE_NOON) => hour % 12,
@@ -90,7 +90,7 @@ fn time_of_day(before: &[String], clock: &str, after: &str) -> Option<civil::Tim
         _ if ["", "h", "uhr"].contains(&after) => hour,
         _ => return None,
     };
-    civil::Time::new(hour, minute, fields.get(2).copied().unwrap_or(0), 0).ok()
+    NaiveTime::from_hms_opt(hour, minute, fields.get(2).copied().unwrap_or(0))
 }
 
 #[cfg(test)]
@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     fn shown(text: &str) -> Option<String> {
-        read(text, None).ok().map(|read| read.time.format("%F %R"))
+        read(text, None).ok().map(|read| read.time.format("%F %R").to_string())
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The column "Status": `Submitted for grading - 2 days 3 hours late - Extension granted until: …`, in any language.
 
-use jiff::SignedDuration;
+use chrono::TimeDelta;
 
 /// Moodle states a delay in two neighbouring units, such as days and hours. These are the pairs, in seconds.
 const UNITS_S: [(i64, i64); 4] = [(86_400, 3_600), (3_600, 60), (60, 1), (1, 1)];
@@ -42,12 +42,12 @@ impl<'w> Status<'w> {
     }
 
     /// The shortest and the longest delay of each reading. The units are words of any language, so each pair is one.
-    pub fn delays(&self) -> impl Iterator<Item = [SignedDuration; 2]> {
+    pub fn delays(&self) -> impl Iterator<Item = [TimeDelta; 2]> {
         let second = self.delay.get(1).copied().unwrap_or(0);
         self.delay.first().copied().into_iter().flat_map(move |first| {
             UNITS_S.map(|(large_s, small_s)| {
                 let shortest_s = first * large_s + second * small_s;
-                [shortest_s, shortest_s + small_s - 1].map(SignedDuration::from_secs)
+                [shortest_s, shortest_s + small_s - 1].map(TimeDelta::seconds)
             })
         })
     }

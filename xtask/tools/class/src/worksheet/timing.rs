@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use chrono::{MappedLocalTime, TimeDelta, Timelike};
 use gradebook::{Participant, Worksheet};
-use jiff::SignedDuration;
 
 use super::dates;
 use super::status::Status;
@@ -18,10 +18,10 @@ use crate::plain;
 use crate::times::{self, Order, Unclear};
 
 /// The clocks of two places are never further apart.
-const MAX_ZONE_DIFFERENCE: SignedDuration = SignedDuration::from_hours(26);
+const MAX_ZONE_DIFFERENCE: TimeDelta = TimeDelta::hours(26);
 
 /// Moodle's deadlines are whole minutes, and the assignment's may be the last second of one.
-const MINUTE: SignedDuration = SignedDuration::from_mins(1);
+const MINUTE: TimeDelta = TimeDelta::minutes(1);
 
 /// Reads the times of rows.
 pub(super) struct Reader<'r> {
@@ -100,7 +100,7 @@ impl<'r> Reader<'r> {
                 let [earliest, latest] = bounds.map_or([None; 2], |ends| ends.map(Some));
                 // Without a deadline, the status is all that counts.
                 let is_needed = self.rule.due.is_some() || origin.due.is_some();
-                let slack = if self.is_zone_stated { SignedDuration::ZERO } else { MAX_ZONE_DIFFERENCE };
+                let slack = if self.is_zone_stated { TimeDelta::zero() } else { MAX_ZONE_DIFFERENCE };
                 let doubt =
                     Doubt::time(earliest.map(|time| time - slack), latest.map(|time| last_second(time) + slack), why);
                 return Vec::from_iter(is_needed.then_some(doubt));
@@ -134,9 +134,8 @@ impl<'r> Reader<'r> {
             let why = format!("The worksheet's time, {written}, has no seconds, and a day late begins in that minute.");
             doubts.extend((days(earliest) != days(latest)).then(|| Doubt::time(Some(earliest), Some(latest), why)));
         }
-        let is_within = |slack: SignedDuration| {
-            move |[first, last]: &[Time; 2]| *first - slack <= latest && earliest <= *last + slack
-        };
+        let is_within =
+            |slack: TimeDelta| move |[first, last]: &[Time; 2]| *first - slack <= latest && earliest <= *last + slack;
         let on_time = status.filter(|_| by_status.is_empty()).map(|_| [earliest.min(deadline), deadline]);
         let readings = Vec::from_iter(by_status.iter().copied().chain(on_time));
         if !self.is_zone_stated && !readings.iter().any(is_within(MINUTE)) {
@@ -181,18 +180,18 @@ impl<'r> Reader<'r> {
             }
         })?;
         let zone = self.zone.name();
-        match self.zone.moments(read.time.clock)[..] {
+        match self.zone.moments(read.time.naive_local()) {
             _ if read.has_zone => Ok(read.time),
-            [time] => Ok(time),
-            [first, second] => {
+            MappedLocalTime::Single(time) => Ok(time),
+            MappedLocalTime::Ambiguous(first, second) => {
                 Err(unread(format!("is ambiguous: that hour comes twice in {zone}"), Some([first, second])))
             }
-            _ => Err(unread(format!("does not exist in {zone}"), None)),
+            MappedLocalTime::None => Err(unread(format!("does not exist in {zone}"), None)),
         }
     }
 }
 
 /// The last moment that a time may stand for, if its seconds were left out.
 fn last_second(time: Time) -> Time {
-    if time.clock.second() == 0 { time + SignedDuration::from_secs(59) } else { time }
+    if time.second() == 0 { time + TimeDelta::seconds(59) } else { time }
 }

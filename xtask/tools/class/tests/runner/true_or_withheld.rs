@@ -1,10 +1,7 @@
 //! Invents classes on Moodle whose true scores are known, and writes their worksheets in many ways. Each score in the grade
 //! book must be the true one.
 
-use class::assignment::late::Time;
-use jiff::SignedDuration;
-use jiff::civil::date;
-use jiff::tz::Offset;
+use chrono::{DateTime, FixedOffset, TimeDelta};
 use libtest_mimic::Trial;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -17,6 +14,8 @@ use crate::trial;
 pub fn trials() -> Vec<Trial> {
     vec![trial("each_exported_score_is_the_true_one_or_is_withheld", true_or_withheld)]
 }
+
+type Time = DateTime<FixedOffset>;
 
 const CLASSES: u64 = 150;
 const DAY_S: i64 = 86_400;
@@ -68,34 +67,28 @@ fn grade(seed: u64) -> (usize, usize) {
     let (profile, profile_offset) =
         if random.random_bool(0.5) { (zone, offset) } else { *ZONES.choose(random).unwrap() };
     let is_zone_stated = random.random_bool(0.3);
-    let [offset, profile_offset] = [offset, profile_offset].map(|minutes| Offset::from_seconds(60 * minutes).unwrap());
-    let whole_minute = Time { clock: date(2027, 2, 11).at(23, 59, 0, 0), offset };
-    let due = whole_minute + SignedDuration::from_secs(*[0, 59].choose(random).unwrap());
+    let [offset, profile_offset] = [offset, profile_offset].map(|minutes| FixedOffset::east_opt(60 * minutes).unwrap());
+    let whole_minute: Time = format!("2027-02-11T23:59:00{offset}").parse().unwrap();
+    let due = whole_minute + TimeDelta::seconds(*[0, 59].choose(random).unwrap());
     let grace_minutes = *[0, 15].choose(random).unwrap();
     let max_percent = *[10, 100, 100].choose(random).unwrap();
     // If neither the zone nor the deadline in Moodle is the assignment's, nothing in the worksheet shows either.
     let shift_s =
         if profile == zone || is_zone_stated { *[0, 0, -7_200, 5 * DAY_S].choose(random).unwrap() } else { 0 };
-    let moodles_due = whole_minute + SignedDuration::from_secs(shift_s);
+    let moodles_due = whole_minute + TimeDelta::seconds(shift_s);
     let has_overrides = random.random_bool(0.4);
     let students = Vec::from_iter((0..NAMES.len()).map(|at| {
         let spread_s = *[90, 7_200, DAY_S].choose(random).unwrap();
         let late_s = random.random_range(-2..4) * DAY_S + random.random_range(-spread_s..spread_s);
-        let until = (at == 0)
-            .then(|| moodles_due.max(whole_minute) + SignedDuration::from_secs(DAY_S * random.random_range(1..4_i64)));
+        let until = (at == 0).then(|| moodles_due.max(whole_minute) + TimeDelta::days(random.random_range(1..4)));
         let by_hand = random.random_bool(0.1).then_some(25);
-        Student {
-            handed_in: due + SignedDuration::from_secs(late_s),
-            until,
-            is_draft: random.random_bool(0.1),
-            by_hand,
-        }
+        Student { handed_in: due + TimeDelta::seconds(late_s), until, is_draft: random.random_bool(0.1), by_hand }
     }));
 
     let [before, dates, after] = *HEADINGS.choose(random).unwrap();
     let format = *FORMATS.choose(random).unwrap();
     let has_groups = random.random_bool(0.3);
-    let written = |time: Time, format: &str| time.with_offset(profile_offset).format(format);
+    let written = |time: Time, format: &str| time.with_timezone(&profile_offset).format(format).to_string();
     let mut worksheet = format!(
         "{before}{}{}{after}\n",
         if has_overrides { dates } else { "" },
@@ -106,7 +99,7 @@ fn grade(seed: u64) -> (usize, usize) {
         classroom.write(format!("class/{name}_{id}_assignsubmission_file/raft.rs"), str::from_utf8(RIGHT).unwrap());
         let own_due = student.until.unwrap_or(moodles_due);
         let mut status = if student.is_draft { "Draft (not submitted)" } else { "Submitted" }.to_owned();
-        let late_s = (student.handed_in - own_due).as_secs();
+        let late_s = (student.handed_in - own_due).num_seconds();
         status.extend((late_s > 0 && !student.is_draft).then(|| delay(late_s)));
         status.extend(
             student
@@ -139,7 +132,7 @@ fn grade(seed: u64) -> (usize, usize) {
             assert_eq!(grade.parse().ok(), student.by_hand, "{context}");
             continue;
         }
-        let late_s = (student.handed_in - student.until.unwrap_or(due)).as_secs() - 60 * grace_minutes;
+        let late_s = (student.handed_in - student.until.unwrap_or(due)).num_seconds() - 60 * grace_minutes;
         let truth = 40 - 4 * ((late_s.max(0) + DAY_S - 1) / DAY_S).min(max_percent / 10);
         assert!(
             grade == truth.to_string() && !student.is_draft && student.by_hand.is_none(),

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime};
 
-use jiff::Timestamp;
+use chrono::DateTime;
 use libtest_mimic::Trial;
 
 use crate::command::Classroom;
@@ -67,7 +67,7 @@ fn digit_group() {
     let rows = book(&classroom, "--worksheet ws.csv").1;
     let column = |at: usize| rows.iter().map(|row| row.split(',').nth(at).unwrap()).collect::<Vec<_>>();
     assert_eq!(column(3), ["7", "7", ""]);
-    assert!(column(6)[0].parse::<Timestamp>().unwrap() >= Timestamp::try_from(before).unwrap());
+    assert!(SystemTime::from(DateTime::parse_from_rfc3339(column(6)[0]).unwrap()) >= before);
     assert_eq!(column(6)[2], "-", "Moodle keeps protecting a row without a score");
 }
 

@@ -8,7 +8,7 @@ fn meant(text: &str, zone: Option<&str>) -> Result<Time, String> {
 }
 
 fn time(text: &str) -> Result<Time, String> {
-    Ok(Time::parse(text).unwrap())
+    Ok(text.parse().unwrap())
 }
 
 #[test]
@@ -95,11 +95,11 @@ fn what_is_printed_is_read_back_and_no_damage_to_it_causes_a_panic() {
     let mut random = Pcg64::seed_from_u64(41);
     let berlin = Zone::named("Europe/Berlin");
     for _ in 0..2000 {
-        let offset = Offset::from_seconds(random.random_range(-48..=56) * 900).unwrap();
+        let offset = chrono::FixedOffset::east_opt(random.random_range(-48..=56) * 900).unwrap();
         // An odd second is never midnight.
         let seconds = random.random_range(0..4_000_000_000_i64) | 1;
-        let moment = Time::from_timestamp(seconds).with_offset(offset);
-        let mut text = moment.format(FORMATS[random.random_range(0..FORMATS.len())]);
+        let moment = DateTime::from_timestamp(seconds, 0).unwrap().with_timezone(&offset);
+        let mut text = moment.format(FORMATS[random.random_range(0..FORMATS.len())]).to_string();
         assert_eq!(meant(&text, None), Ok(moment), "{text}");
         text.insert_str(random.random_range(0..=text.len()), DAMAGE[random.random_range(0..DAMAGE.len())]);
         if let Err(message) = read(&text, berlin.as_ref()) {

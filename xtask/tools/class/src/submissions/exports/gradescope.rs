@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 
+use chrono::{DateTime, SecondsFormat};
 use intake::{Limit, excerpt};
 use system::Failure;
 
@@ -14,7 +15,6 @@ use crate::model::{Platform, Student};
 use crate::submissions::found::Found;
 use crate::submissions::walk::Location;
 use crate::submissions::{Refusal, shown};
-use crate::times::{self, Time};
 
 use yaml::Node;
 
@@ -117,7 +117,7 @@ fn time(text: &str) -> Option<String> {
     let text = excerpt(text.trim());
     let (date, rest) = text.split_once([' ', 'T'])?;
     let text = format!("{date}T{}", rest.replace(' ', ""));
-    Some(times::written(Time::parse(&text)?.whole_seconds()))
+    Some(DateTime::parse_from_rfc3339(&text).ok()?.to_rfc3339_opts(SecondsFormat::Secs, true))
 }
 
 #[cfg(test)]

@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chrono::TimeDelta;
 use intake::Limit;
-use jiff::SignedDuration;
 use spreadsheet::Row;
 use system::Failure;
 
@@ -25,10 +25,10 @@ const LIMIT: Limit = Limit { what: "Classroom 50's list of scores", size_mib: 64
 const TAG: &str = "submission_tag";
 
 /// No clock is further from UTC.
-const MAX_OFFSET: SignedDuration = SignedDuration::from_hours(14);
+const MAX_OFFSET: TimeDelta = TimeDelta::hours(14);
 
 /// A tag that follows its commit this soon shows that both times are in UTC.
-const PROMPT_TAG: SignedDuration = SignedDuration::from_mins(30);
+const PROMPT_TAG: TimeDelta = TimeDelta::minutes(30);
 
 /// What the file says.
 #[derive(Debug, Default)]
@@ -143,7 +143,7 @@ impl StudentRows {
     /// What these rows leave open about the time of handing in.
     pub(super) fn doubts(&self) -> Vec<Doubt> {
         let is_prompt =
-            |time: &Time| self.tagged.is_some_and(|tag| (SignedDuration::ZERO..PROMPT_TAG).contains(&(tag - *time)));
+            |time: &Time| self.tagged.is_some_and(|tag| (TimeDelta::zero()..PROMPT_TAG).contains(&(tag - *time)));
         let zoneless = self.committed.filter(|time| self.lacks_zone && !is_prompt(time)).map(|time| {
             let why =
                 format!("Its time in {FILE} has no zone. A spreadsheet may have changed it from UTC to local time.");

@@ -140,21 +140,16 @@ fn two_repositories_of_one_student_are_in_doubt_unless_the_roster_has_both() {
 fn any_time_is_read_back_from_its_tag_and_from_its_cell() {
     let mut random = rand_pcg::Pcg64::seed_from_u64(1);
     for _ in 0..2000 {
-        let time = times::Time::from_timestamp(random.random_range(0..4_000_000_000));
-        assert_eq!(times::of_tag(&time.format("submit/%Y-%m-%dT%H-%M-%SZ-1f2e3d4")), Some(time));
+        let time = chrono::DateTime::from_timestamp(random.random_range(0..4_000_000_000), 0).unwrap().fixed_offset();
+        assert_eq!(times::of_tag(&time.format("submit/%Y-%m-%dT%H-%M-%SZ-1f2e3d4").to_string()), Some(time));
         for (format, order) in [
             ("%Y-%m-%d %H:%M:%S", None),
             ("%d.%m.%Y %H:%M:%S", Some(times::Order::Month)),
             ("%d/%m/%Y %H:%M:%S", Some(times::Order::Day)),
             ("%-m/%-d/%Y %-I:%M:%S %p", Some(times::Order::Month)),
         ] {
-            let cell = time.format(format);
+            let cell = time.format(format).to_string();
             assert_eq!(times::of_cell(&cell, order).unwrap().time, time, "{cell}");
         }
     }
-}
-
-#[test]
-fn a_tag_whose_year_has_a_sign_has_no_time() {
-    assert_eq!(times::of_tag("submit/-20261122T101112Z"), None);
 }

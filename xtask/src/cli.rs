@@ -5,8 +5,8 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-use build::sandbox::Permission;
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
+use command_line::Permission;
 
 mod overview;
 

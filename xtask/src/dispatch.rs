@@ -6,7 +6,7 @@ use std::process::{self, ExitCode};
 
 use build::{fresh, handover};
 use course::{Context, checkout};
-use system::{Exit, Failure, Paint, interrupt, invocation};
+use system::{Exit, Failure, Paint, interrupt};
 
 use crate::cli::{Cli, Command, PassedOn};
 use crate::commands::{
@@ -23,7 +23,7 @@ pub fn main() -> ExitCode {
     }
     let command = env::args_os().nth(1).unwrap_or_default();
     let status =
-        habits::refuse_other_name_for_check(&command.to_string_lossy()).and_then(|()| run(invocation::parse()));
+        habits::refuse_other_name_for_check(&command.to_string_lossy()).and_then(|()| run(command_line::parse()));
     system::exit_code(status)
 }
 

@@ -4,7 +4,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::{self, Command};
 
-use toolchain::{old_rust, out_of_memory, shown_build};
+use toolchain::{allocators, old_rust, out_of_memory, shown_build};
 
 use crate::CARGO_FAILED;
 
@@ -23,6 +23,7 @@ pub fn build(root: &Path) -> Result<Built, String> {
     cargo.args(["build", "--package", "xtask", "--bin", "xtask", "--message-format=json-render-diagnostics"]);
     // A new warning of Rust must not stop the command, whatever somebody's configuration says.
     cargo.env("CARGO_BUILD_WARNINGS", "warn");
+    allocators::tune(&mut cargo);
     let output =
         shown_build::run(cargo.current_dir(root)).map_err(|error| format!("cargo can't be started: {error}."))?;
     if !output.status.success() {

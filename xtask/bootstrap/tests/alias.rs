@@ -59,7 +59,10 @@ impl Workspace {
         for (folder, files) in [
             ("", ".cargo/config.toml Cargo.lock"),
             ("xtask/bootstrap/", "Cargo.toml src/main.rs src/cargo.rs src/greeting.rs src/record.rs"),
-            ("xtask/libraries/toolchain/", "Cargo.toml src/lib.rs src/out_of_memory.rs src/rebuilding.rs"),
+            (
+                "xtask/libraries/toolchain/",
+                "Cargo.toml src/lib.rs src/allocators.rs src/out_of_memory.rs src/rebuilding.rs",
+            ),
             ("xtask/launcher/src/", "old_rust.rs shown_build.rs"),
         ] {
             for path in files.split(' ').map(|file| format!("{folder}{file}")) {

@@ -40,7 +40,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let (targets, source) =
         paths::resolve(context, &args.targets, Source::from_options(args.root.as_deref(), args.solutions)?)?;
     let mut selection = target::select(&context.course, &targets)?;
-    sandbox::enter(context, &source, args.permission)?;
+    sandbox::enter(context, &source, args.permission.allow_unsandboxed)?;
     if args.log.is_some() {
         return own_log::run(context, args, &selection, source);
     }

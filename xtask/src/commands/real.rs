@@ -48,7 +48,7 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
     if !playable::has_nodes(context, id) {
         return Err(no_nodes(context, id));
     }
-    sandbox::enter(context, &source, args.permission)?;
+    sandbox::enter(context, &source, args.permission.allow_unsandboxed)?;
     let (guest, folder) = match args.log {
         None => (guest::of_exercise(context, &source, chapter, id), id.clone()),
         // The two logs write different files.

@@ -27,7 +27,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
         wanted.try_for_each(|wanted| wanted.exercise.need_a_file("--as-test"))?;
     }
     let source = Source::from_options(args.root.as_deref(), args.solutions)?;
-    sandbox::enter(context, &source, args.permission)?;
+    sandbox::enter(context, &source, args.permission.allow_unsandboxed)?;
     let stories = stories::folder(context, &source, None).filter(|_| !args.as_test);
     let own_log = args.log.is_some();
     let replay = Some(token.to_owned());

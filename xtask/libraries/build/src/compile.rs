@@ -127,13 +127,6 @@ const PROFILE: [&str; 9] = [
     "test.lto='off'",
 ];
 
-/// Settings that trade some memory for fewer page faults: for glibc's allocator in cargo and the linker, and for
-/// jemalloc in rustc. They save about a tenth of a build, and don't change what is built.
-const ALLOCATORS: [(&str, &str); 2] = [
-    ("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=8388608:glibc.malloc.tcache_count=65535"),
-    ("MALLOC_CONF", "thp:always,metadata_thp:always"),
-];
-
 /// The packages in which the code of [guests](crate::guest) is compiled.
 pub const GUESTS: [&str; 2] = ["guests-even", "guests-odd"];
 
@@ -249,9 +242,7 @@ pub fn command(context: &Context, meter: &Meter) -> Command {
     if Lock::is_unavailable_in(&context.scratch()) {
         command.env("CARGO_INCREMENTAL", "0");
     }
-    if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
-        command.envs(ALLOCATORS.into_iter().filter(|(name, _)| env::var_os(name).is_none()));
-    }
+    toolchain::allocators::tune(&mut command);
     let set = |name| env::var(name).ok().map(|value| (name, value));
     // The first of the two that is set is the one that cargo heeds, and either hides the flag in .cargo/config.toml.
     if let Some((name, value)) = set("CARGO_ENCODED_RUSTFLAGS").or_else(|| set("RUSTFLAGS"))

@@ -29,9 +29,10 @@ const COURSE: [&str; 2] = ["harness", "xtask"];
 const GRADED: [&str; 1] = ["specimens"];
 
 /// The sources of the learner's command, with the libraries that it links.
-const COMMAND: [&str; 10] = [
+const COMMAND: [&str; 11] = [
     "xtask/src/",
     "xtask/libraries/build/src/",
+    "xtask/libraries/command_line/src/",
     "xtask/libraries/course/src/",
     "xtask/libraries/show/src/",
     "xtask/libraries/supervise/src/",

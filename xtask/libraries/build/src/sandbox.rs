@@ -20,14 +20,6 @@ use system::meter::Meter;
 use crate::compile;
 use crate::programs::BuildLock;
 
-/// The option of every command that has `--root`.
-#[derive(Clone, Copy, Debug, Default, clap::Args)]
-pub struct Permission {
-    /// Run the code in DIR even if this machine has no sandbox. It then has all your permissions
-    #[arg(long)]
-    pub allow_unsandboxed: bool,
-}
-
 const KIND_ENV: &str = "FAULTLINES_JAIL";
 const READS_ENV: &str = "FAULTLINES_JAIL_READS";
 const WRITES_ENV: &str = "FAULTLINES_JAIL_WRITES";
@@ -57,11 +49,11 @@ pub enum Needs<'p> {
 ///
 /// # Errors
 /// If this machine has no jail, and running without one is not permitted.
-pub fn enter(context: &Context, source: &Source, permission: Permission) -> Result<(), Failure> {
+pub fn enter(context: &Context, source: &Source, allow_unsandboxed: bool) -> Result<(), Failure> {
     let Source::Folder(code) = source else { return Ok(()) };
     match working_launcher(context)? {
         Ok(launcher) => drop(JAIL.set(Jail { launcher, code: code.clone() })),
-        Err(_) if permission.allow_unsandboxed => {}
+        Err(_) if allow_unsandboxed => {}
         Err(lack) => {
             return Err(Failure::new(format!(
                 "The code in {} was not run, because it can't be kept in a sandbox here. {lack}\n\nIf you trust it, add \

@@ -23,15 +23,3 @@ pub fn name() -> &'static str {
 pub fn as_typed(text: &str) -> Cow<'_, str> {
     NAME.as_deref().map_or(Cow::Borrowed(text), |name| Cow::Owned(text.replace(THROUGH_CARGO, name)))
 }
-
-/// Parses the command line of a program whose help names `cargo xtask`. On an error, or for `--help`, it exits.
-pub fn parse<T: clap::Parser>() -> T {
-    let mut command = T::command();
-    if let Some(name) = command.get_bin_name().map(|name| as_typed(name).into_owned()) {
-        command = command.bin_name(name);
-    }
-    if let Some(text) = command.get_after_help().map(|text| as_typed(&text.to_string()).into_owned()) {
-        command = command.after_help(text);
-    }
-    T::from_arg_matches(&command.get_matches()).unwrap_or_else(|error| error.exit())
-}

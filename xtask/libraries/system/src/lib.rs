@@ -24,5 +24,3 @@ pub mod wrap;
 
 pub use failure::{Exit, Failure, exit_code};
 pub use paint::Paint;
-// It only sets the features of other crates. Without this line cargo warns of it as unused.
-use unify as _;

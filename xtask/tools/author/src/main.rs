@@ -2,5 +2,5 @@
 
 fn main() -> std::process::ExitCode {
     system::interrupt::install();
-    system::exit_code(author::run(&system::invocation::parse()))
+    system::exit_code(author::run(&command_line::parse()))
 }

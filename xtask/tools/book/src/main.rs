@@ -17,7 +17,7 @@ use course::lessons::NodeCode;
 use course::{Context, repository, required};
 use supervise::prepare::Preparer;
 use system::meter::Meter;
-use system::{Exit, Failure, files, interrupt, invocation, wrap};
+use system::{Exit, Failure, files, interrupt, wrap};
 
 /// The page of the tour, without its extension.
 const TOUR: &str = "tour";
@@ -58,11 +58,7 @@ struct Arguments {
 
 fn main() -> ExitCode {
     interrupt::install();
-    let exit = run(&invocation::parse()).unwrap_or_else(|failure| {
-        eprintln!("{failure}");
-        Exit::BadQuestion
-    });
-    exit.into()
+    system::exit_code(run(&command_line::parse()))
 }
 
 fn run(arguments: &Arguments) -> Result<Exit, Failure> {

@@ -36,6 +36,9 @@
 //!
 //! Start at [`model::ClassReport`], or at [`command::grade`] to see how a report is made.
 
+// It only sets the features of other crates. Without this line cargo warns of it as unused.
+use unify as _;
+
 pub mod adjust;
 pub mod assignment;
 pub mod backend;

@@ -59,7 +59,7 @@ pub struct Args {
     root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    permission: build::sandbox::Permission,
+    permission: command_line::Permission,
     /// Print the path of the page without opening a browser
     #[arg(long)]
     no_open: bool,
@@ -84,7 +84,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let context = painted.clone().plain();
     let meter = Meter::new();
     let source = Source::from_options(args.root.as_deref(), false)?;
-    sandbox::enter(&context, &source, args.permission)?;
+    sandbox::enter(&context, &source, args.permission.allow_unsandboxed)?;
     let wants_a_page = args.at.is_none() && args.steps_json.is_none();
     let subject = Subject::find(&context, args.target.as_deref(), source, wants_a_page, &meter)?;
     if let Code::Project(project) = &subject.code {

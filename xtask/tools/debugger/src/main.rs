@@ -5,10 +5,7 @@ use std::process::ExitCode;
 fn main() -> ExitCode {
     let status = debugger::run_as_wrapper_of_rustc().unwrap_or_else(|| {
         system::interrupt::install();
-        debugger::run(&system::invocation::parse()).map(|()| ExitCode::SUCCESS)
+        debugger::run(&command_line::parse()).map(|()| ExitCode::SUCCESS)
     });
-    status.unwrap_or_else(|failure| {
-        eprintln!("{failure}");
-        system::Exit::BadQuestion.into()
-    })
+    system::exit_code(status)
 }

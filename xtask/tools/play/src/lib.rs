@@ -40,7 +40,7 @@ pub struct Args {
     root: Option<PathBuf>,
     /// Whether that code may run without a sandbox.
     #[command(flatten)]
-    permission: build::sandbox::Permission,
+    permission: command_line::Permission,
     /// Play with the reference solution plus one planted bug (the lesson's puzzle gives its name)
     #[arg(long, value_name = "NAME", conflicts_with_all = ["root", "solutions"])]
     mutant: Option<String>,
@@ -71,7 +71,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         None => Source::from_options(args.root.as_deref(), args.solutions)?,
     };
     if args.root.is_some() {
-        sandbox::enter(&context, &source, args.permission)?;
+        sandbox::enter(&context, &source, args.permission.allow_unsandboxed)?;
     }
     let is_ours = args.solutions || args.mutant.is_some();
     let plays = is_ours.then(|| LessonPlays::load(&context.root, &asked.exercise)).transpose().map_err(Failure::new)?;

@@ -4,11 +4,5 @@ use std::process::ExitCode;
 
 fn main() -> ExitCode {
     system::interrupt::install();
-    match play::run(&system::invocation::parse()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => {
-            eprintln!("{failure}");
-            system::Exit::BadQuestion.into()
-        }
-    }
+    system::exit_code(play::run(&command_line::parse()).map(|()| ExitCode::SUCCESS))
 }

@@ -38,21 +38,15 @@ mod tables;
 use std::process::ExitCode;
 
 use spreadsheet::text::CodePage;
-use system::{Exit, Failure, invocation, stdout};
+use system::{Exit, Failure, stdout};
 
 use crate::cli::{Cli, Command};
 
 fn main() -> ExitCode {
-    match run(invocation::parse()) {
-        Ok((text, exit)) => {
-            stdout::print(&invocation::as_typed(&text));
-            exit.into()
-        }
-        Err(failure) => {
-            eprintln!("{failure}");
-            Exit::BadQuestion.into()
-        }
-    }
+    system::exit_code(run(command_line::parse()).map(|(text, exit)| {
+        stdout::print(&text);
+        exit
+    }))
 }
 
 /// Returns the text for the terminal.

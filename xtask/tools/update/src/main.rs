@@ -66,7 +66,7 @@ const MANIFEST: &str = "Cargo.toml";
 
 fn main() -> ExitCode {
     interrupt::install();
-    let cli::Cli::Update(args) = system::invocation::parse();
+    let cli::Cli::Update(args) = command_line::parse();
     system::exit_code(course::checkout::root().and_then(|root| run(&root, &args)))
 }
 

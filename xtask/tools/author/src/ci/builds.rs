@@ -19,11 +19,12 @@ use super::selection::Selection;
 /// The packages that give no verdict of a check. They are built separately from those that do. Cargo gives a library
 /// all features that any package in a build asks for. With the tools' features, the chapters would differ from those
 /// that all later steps use, and be compiled twice.
-const TOOLS: [&str; 26] = [
+const TOOLS: [&str; 27] = [
     "xtask",
     "bootstrap",
     "toolchain",
     "system",
+    "command_line",
     "course",
     "build",
     "supervise",

@@ -271,3 +271,36 @@ impl Monitor<Moving> for Recovered {
         Shard::all().find_map(|shard| self.groups.owner_not_serving(shard))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use sim::EventId;
+
+    use super::*;
+
+    /// The path of a shard after each of these groups was assigned it, and the other has served it then.
+    fn path_after(owners_and_servers: &[(u16, u16)]) -> Vec<NodeId> {
+        let mut groups = Groups::default();
+        let mut news = Vec::new();
+        let mut at_us = 0;
+        let mut record = |node: u16, fact| {
+            at_us += 1;
+            let node = NodeId::new(node);
+            groups.record(&TimedFact { at_us, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact });
+        };
+        for (number, &(owner, server)) in (1..).zip(owners_and_servers) {
+            news.push(Assignment { number, owners: [NodeId::new(owner); SHARDS] });
+            record(1 - server, Fact::Shows(View(0)));
+            record(server, Fact::Request(Input::News(news.clone())));
+            record(server, Fact::Shows(View(1)));
+            record(server, Fact::Shows(View(1)));
+        }
+        groups.path(Shard(0), news.len()).collect()
+    }
+
+    #[test]
+    fn the_path_of_a_shard_that_returns_has_the_group_in_between_unless_that_has_served_it() {
+        assert_eq!(path_after(&[(0, 0), (1, 0), (0, 0)]), [0, 1, 0].map(NodeId::new));
+        assert_eq!(path_after(&[(0, 0), (1, 1), (0, 0)]), [NodeId::new(0)]);
+    }
+}

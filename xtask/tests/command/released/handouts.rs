@@ -40,7 +40,7 @@ pub(super) fn commits() -> impl Iterator<Item = &'static str> {
 
 impl Release {
     /// The clone is kept for the next test, and whoever has the `checkout` has it alone.
-    fn build(commit: &'static str, checkout: &Checkout) -> Release {
+    pub fn build(commit: &'static str, checkout: &Checkout) -> Release {
         let name = released::name(commit);
         let root = temporary(name);
         let target = temporary(&format!("{name}-target"));
@@ -97,7 +97,7 @@ impl Release {
 }
 
 #[track_caller]
-fn succeed(program: &Path, folder: &Path, args: &[&str]) {
+pub(super) fn succeed(program: &Path, folder: &Path, args: &[&str]) {
     Ran::from(Command::new(program).args(args).current_dir(folder).output().expect("the program is there")).exits(0);
 }
 
@@ -189,20 +189,6 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
         // A handout is replaced only if its listing vouches for every file.
         succeed(&release.program, &release.root, &["handout", &folder.to_string_lossy()]);
     }
-}
-
-#[test]
-#[ignore = "full tier: builds earlier releases"]
-fn an_exercise_from_the_last_releases_template_passes_after_an_update() {
-    let checkout = Checkout::apart();
-    let release = Release::build(commits().last().expect("there is a release"), &checkout);
-    // The instructor has the course as it was released, without the changes that the build of its command needed.
-    Git::at(&release.root).text(&["checkout", "--force", "HEAD"]).expect("the clone is ours");
-    succeed(&release.program, &release.root, &["new", "from_template", "--chapter", "ch02"]);
-    succeed(Path::new(env!("CARGO_BIN_EXE_xtask")), &release.root, &["update", &checkout.root.to_string_lossy()]);
-    // In the place of the checkout, the harness is compiled already.
-    mirror(&release.root, &checkout.root);
-    checkout.run(&["check", "--solutions", "from_template"]).exits(0);
 }
 
 #[test]

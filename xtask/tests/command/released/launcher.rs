@@ -8,12 +8,14 @@ use std::{env, fs};
 use course::version::File;
 use report::Summary;
 use system::git::Git;
-use testkit::Ran;
+use testkit::{Ran, git};
 
-use super::handouts::{Release, assert_lineage_goes_on, next_version, read, releases};
+use super::handouts::{Release, assert_lineage_goes_on, commits, next_version, read, releases, succeed};
 use crate::checkout::{Checkout, mirror, temporary};
 
 const MANIFEST: &str = "xtask/launcher/Cargo.toml";
+const OWN_EXERCISE: &str = "exercises/ch02-time-and-clocks/src/from_template.rs";
+const OWN_SOLUTION: &str = "solutions/ch02-time-and-clocks/src/from_template.rs";
 const TODAYS_XTASK: &str = env!("CARGO_BIN_EXE_xtask");
 
 /// Builds the launcher that carries the course in `root`.
@@ -111,5 +113,46 @@ fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_com
         let mut check = checkout.program(&released.to_string_lossy(), &["check", "lamport_clock", "--json"]);
         let summary = Ran::from(check.output().expect("the launcher is there")).exits(0).json::<Summary>();
         assert_eq!(summary.exercises().next().expect("one was asked for").notes, [], "no kept play is skipped");
+    }
+}
+
+#[test]
+#[ignore = "full tier: builds earlier releases"]
+fn the_last_release_updates_each_kind_of_copy_with_an_instructors_exercise_and_lecture() {
+    const LECTURE: &str = "lessons/src/lectures/own.md";
+    const PLAN: &str = "# My own lecture\n\n## A slide\n\nIts text.\n";
+    let checkout = Checkout::apart();
+    let release = Release::build(commits().last().expect("there is a release"), &checkout);
+    let released = launcher_of(&release).expect("it has a launcher");
+    let desk = Desk::new("instructor");
+    desk.run(&released, &release.program, ".", &["init", "launched"]).exits(0);
+    let clone = &release.root;
+    let launched = &desk.0.join("launched");
+    let handout = &desk.0.join("handout");
+    for course in [clone, launched] {
+        succeed(&release.program, course, &["new", "from_template", "--chapter", "ch02"]);
+        fs::write(course.join(LECTURE), PLAN).expect("the course is ours");
+        git::commit(course);
+    }
+    succeed(&release.program, clone, &["handout", &handout.to_string_lossy()]);
+
+    succeed(&release.program, clone, &["update", &checkout.root.to_string_lossy()]);
+    desk.run(&todays_launcher(&checkout), &release.program, "launched", &["update"]).exits(0);
+    // The release cuts the instructor's new course by its own lists of folders.
+    succeed(&release.program, handout, &["update", &clone.to_string_lossy()]);
+
+    let today = read(&checkout.root);
+    for course in [handout, launched, clone] {
+        let there = read(course);
+        assert_eq!(there[LECTURE].text(), PLAN);
+        let is_stale = |path: &&String| path.ends_with(".rs") && !today.contains_key(*path);
+        let stale = Vec::from_iter(there.keys().filter(is_stale).filter(|path| !path.contains("from_template")));
+        assert!(stale.is_empty(), "{}: {stale:?}", course.display());
+    }
+    for course in [handout, launched, clone] {
+        // In the place of the checkout, the harness is compiled already.
+        mirror(course, &checkout.root);
+        checkout.write(OWN_EXERCISE, course::stub::without_markers(&read(clone)[OWN_SOLUTION].text()));
+        Ran::of(&mut checkout.program(env!("CARGO"), &["xtask", "check", "from_template"])).exits(0);
     }
 }

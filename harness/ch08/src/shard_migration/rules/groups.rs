@@ -279,11 +279,11 @@ mod tests {
     use super::*;
 
     /// The path of a shard after each of these groups was assigned it, and the other has served it then.
-    fn path_after(owners_and_servers: &[(u16, u16)]) -> Vec<NodeId> {
+    fn path_after(owners_and_servers: &[(usize, usize)]) -> Vec<NodeId> {
         let mut groups = Groups::default();
         let mut news = Vec::new();
         let mut at_us = 0;
-        let mut record = |node: u16, fact| {
+        let mut record = |node: usize, fact| {
             at_us += 1;
             let node = NodeId::new(node);
             groups.record(&TimedFact { at_us, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact });

@@ -22,7 +22,7 @@ fn write(text: &str) {
     let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
 }
 
-/// Like the standard macro, which panics when its reader has gone away, as in `cargo xtask list | head -1`.
+/// Like the standard macro, but it does not panic when its reader has gone away.
 #[macro_export]
 macro_rules! print {
     ($($text:tt)*) => { $crate::stdout::print(&format!($($text)*)) };

@@ -199,7 +199,8 @@ mod tests {
             assert!(!outside.split(' ').any(|name| reached.contains(name)), "{path}: {reached:?}");
         }
         assert_eq!(reached("Cargo.lock"), workspace.names());
-        for path in ["exercises/ch07-consensus/src/raft.rs", "projects/mine/Cargo.toml", "my-output.log"] {
+        // A crate whose code had the last name in one piece would count as its reader.
+        for path in ["exercises/ch07-consensus/src/raft.rs", "projects/mine/Cargo.toml", concat!("my-output", ".log")] {
             assert_eq!(reached(path), BTreeSet::new(), "{path}");
         }
     }

@@ -197,14 +197,14 @@ fn a_panic_in_the_destructor_of_a_node_does_not_count() {
 fn a_panic_is_reported_with_its_line() {
     let verdict = verdict(Behaviour::Panic);
     assert_eq!(verdict.status, CheckStatus::Panicked);
-    assert!(verdict.message.contains("no 7") && verdict.message.contains("mod.rs:"), "{}", verdict.message);
+    assert!(verdict.message.contains("no 7") && verdict.message.contains("main.rs:"), "{}", verdict.message);
     assert_eq!(self::verdict(Behaviour::Todo).status, CheckStatus::NotImplemented);
 }
 
 #[test]
 fn a_value_that_is_read_as_another_type_is_reported_with_the_line_that_reads_it() {
     let message = verdict(Behaviour::ReadAnotherType).message;
-    assert!(message.contains("another type") && message.contains("mod.rs:"), "{message}");
+    assert!(message.contains("another type") && message.contains("main.rs:"), "{message}");
 }
 
 #[test]

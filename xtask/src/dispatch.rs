@@ -1,8 +1,8 @@
 //! From the command line to an exit status.
 
-use std::env;
 use std::path::Path;
 use std::process::{self, ExitCode};
+use std::{env, thread};
 
 use build::{fresh, handover};
 use course::{Context, checkout};
@@ -34,15 +34,19 @@ fn stored_help() -> Option<&'static str> {
 }
 
 fn run(cli: Cli) -> Result<ExitCode, Failure> {
-    let context = match cli.command {
-        // `course.toml` may be half way between two versions.
-        Command::Update(_) => Context::without_course(checkout::root()?),
-        _ => Context::load()?,
-    };
+    let bare = Context::without_course(checkout::root()?);
+    // Both read many files, and every check waits for them.
+    let (context, is_outdated) = thread::scope(|scope| {
+        let scan = scope.spawn(|| cli.command.compiles() && fresh::touch_changed_files(&bare));
+        // During an update, `course.toml` may be half way between two versions.
+        let context = if matches!(cli.command, Command::Update(_)) { Ok(bare.clone()) } else { Context::load() };
+        (context, scan.join().expect("the scan does not panic"))
+    });
+    let context = context?;
     if cli.command.needs_solutions() {
         checkout::need_solutions(&context.root)?;
     }
-    if cli.command.compiles() && fresh::touch_changed_files(&context) {
+    if is_outdated {
         return rebuild_and_rerun(&context);
     }
     // The programs that we hand over to have their own exit statuses.

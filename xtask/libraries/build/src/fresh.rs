@@ -231,6 +231,8 @@ mod tests {
         scratch.write(names[1], "two");
         set_date(&paths[1], LONG_AGO + Duration::from_secs(7)).unwrap();
         scratch.write(names[2], "two");
+        // The clock of the file system may be a few milliseconds behind that of the scan.
+        set_date(&paths[2], SystemTime::now()).unwrap();
         let edited = date(&paths[2]);
         assert!(!touch(), "the command was edited, which cargo has seen");
         assert_eq!((date(&paths[0]), date(&paths[2])), (LONG_AGO, edited));

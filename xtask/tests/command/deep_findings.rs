@@ -3,7 +3,9 @@
 //!
 //! A run in which the program was wrong is not listed here. That program is corrected, or is kept as a mutant.
 
-use crate::checkout::{Checkout, FLAKY_RPC};
+use course::Course;
+
+use crate::checkout::Checkout;
 
 const TOKENS: [&str; 6] = [
     // Two crashes of a node touch, or overlap.
@@ -17,6 +19,15 @@ const TOKENS: [&str; 6] = [
     "replicated_kv/who_does_not_lead_says_so@2.282000004.7-9-10-16-18-20-22-27-30-32-34-35.1b84fbeb",
 ];
 
+/// The same for variants, each with its name.
+const OF_VARIANTS: [(&str, &str); 3] = [
+    // The client waits for its budget, and replies come late.
+    ("actor", "flaky_rpc/calls_succeed_again_after_an_outage@1.875800015.all.98609e54.c2_2"),
+    // A shard is assigned to another group, and back again.
+    ("parcels", "shard_migration/what_stays_is_not_disturbed@1.472500089.35-82-84-88-95.b3fd4588"),
+    ("pulling", "shard_migration/a_move_is_quick@1.472500573.52-53-69-74-76.343ecc22"),
+];
+
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn the_solutions_pass_the_runs_that_have_refused_them() {
@@ -28,9 +39,14 @@ fn the_solutions_pass_the_runs_that_have_refused_them() {
 
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
-fn a_client_that_waits_for_its_budget_is_not_blamed_for_late_replies() {
+fn the_variants_pass_the_runs_that_have_refused_them() {
     let checkout = Checkout::fresh();
-    checkout.write(FLAKY_RPC, checkout.read("harness/ch01/src/flaky_rpc/specimens/variants/actor.rs"));
-    let token = "flaky_rpc/calls_succeed_again_after_an_outage@1.875800015.all.98609e54.c2_2";
-    checkout.run(&["replay", token]).exits(0).says("This schedule keeps the promise");
+    let course = Course::load(&checkout.root).expect("our own course is well-formed");
+    for (variant, token) in OF_VARIANTS {
+        let (id, _) = token.split_once('/').expect("a token begins with its exercise");
+        let (chapter, _) = course.exercise(id).expect("it is in the course");
+        let code = checkout.read(&format!("harness/{}/src/{id}/specimens/variants/{variant}.rs", chapter.id));
+        checkout.write(&format!("exercises/{}/src/{id}.rs", chapter.dir), code);
+        checkout.run(&["replay", token]).exits(0).says("This schedule keeps the promise");
+    }
 }

@@ -485,8 +485,8 @@ fn a_page_that_can_not_be_kept_costs_no_verdict() {
 #[ignore = "push tier: compiles a copy of the course"]
 fn ci_stops_at_the_first_step_that_fails_and_names_it() {
     let checkout = Checkout::fresh();
-    // `stubs` asks the real cargo for the packages that the editor should load.
-    let script = "[ \"$1\" = metadata ] && exec cargo \"$@\"\necho \"ran $1\"\n[ \"$1\" != clippy ]";
+    // The real cargo builds the authors' commands, and tells `stubs` the packages that the editor should load.
+    let script = "case $1 in build | metadata) exec cargo \"$@\";; esac\necho \"ran $1\"\n[ \"$1\" != clippy ]";
     let cargo = crate::stand_ins::script("failing-cargo.sh", script);
     let mut command = checkout.command(&["ci"]);
     let ran = Ran::from(command.env("CARGO", &cargo).output().expect("the command is there")).exits(1);

@@ -47,21 +47,32 @@ fn items(text: &str) -> (Vec<&str>, usize) {
     let mut items = Vec::new();
     let mut begin = 0;
     let mut depth = 0;
-    let mut end = text.len();
-    for (at, letter, _) in scan(text).filter(|(_, _, is_quoted)| !is_quoted) {
-        match letter {
-            ')' | ']' | '}' if depth == 0 => {
-                end = at;
-                break;
-            }
-            '(' | '[' | '{' => depth += 1,
-            ')' | ']' | '}' => depth -= 1,
-            ',' if depth == 0 => items.push(text[std::mem::replace(&mut begin, at + 1)..at].trim()),
+    let mut at = 0;
+    // Every state of a long run passes through here several times. Unoptimised, `scan` takes ten times as long.
+    let bytes = text.as_bytes();
+    while at < bytes.len() {
+        match bytes[at] {
+            b')' | b']' | b'}' if depth == 0 => break,
+            b'(' | b'[' | b'{' => depth += 1,
+            b')' | b']' | b'}' => depth -= 1,
+            b',' if depth == 0 => items.push(text[std::mem::replace(&mut begin, at + 1)..at].trim()),
+            b'"' | b'\'' => at = end_of_quote(bytes, at),
             _ => {}
         }
+        at += 1;
     }
+    let end = at.min(text.len());
     items.push(text[begin..end].trim());
     (items, end)
+}
+
+/// The position of the quote that closes the one at `open`, or a position after the text.
+fn end_of_quote(bytes: &[u8], open: usize) -> usize {
+    let mut at = open + 1;
+    while at < bytes.len() && bytes[at] != bytes[open] {
+        at += if bytes[at] == b'\\' { 2 } else { 1 };
+    }
+    at
 }
 
 /// The items of a list, a set or a map, such as `[1, 2]` or `{n1: 7}`; `None` for any other text, or one that is cut short.
@@ -76,7 +87,7 @@ pub fn collection(text: &str) -> Option<Vec<&str>> {
 pub fn key_and_value(item: &str) -> Option<(&str, &str)> {
     let mut depth = 0;
     let (at, _, _) = scan(item).filter(|(_, _, is_quoted)| !is_quoted).find(|(_, letter, _)| {
-        depth += i32::from("([{".contains(*letter)) - i32::from(")]}".contains(*letter));
+        depth += i32::from(matches!(letter, '(' | '[' | '{')) - i32::from(matches!(letter, ')' | ']' | '}'));
         depth == 0 && *letter == ':'
     })?;
     Some((&item[..at], item[at + 1..].trim_start()))

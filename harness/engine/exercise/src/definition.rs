@@ -145,6 +145,10 @@ impl Exercise {
 
     /// Adds what is done with code that passes, such as measuring its [costs](worlds::processes::costs). It earns no points.
     pub fn with_ungraded(self, serve: impl Fn(&Request) -> Option<Response> + Send + Sync + 'static) -> Self {
+        let serve = move |request: &Request| {
+            explore::not_in_a_browser!();
+            serve(request)
+        };
         Exercise { ungraded: Some(Box::new(serve)), ..self }
     }
 

@@ -163,6 +163,7 @@ pub fn examine_schedules<X: Experiment>(
     evidence: &mut Evidence,
     on_progress: &mut dyn FnMut(RunProgress),
 ) -> (Finding, u64) {
+    crate::not_in_a_browser!();
     let mut schedules = 0;
     let finding = run_until_found(experiment, check, seed, indices, evidence, |key, plan, trial| {
         let is_drawn = key.crashes.is_empty();
@@ -211,6 +212,7 @@ pub fn probe<X: Experiment>(
     has_follow_ups: bool,
     on_progress: &mut dyn FnMut(RunProgress),
 ) -> (bool, Evidence) {
+    crate::not_in_a_browser!();
     let mut evidence = Evidence::default();
     let fails = run_until_found(experiment, check, seed, indices, &mut evidence, |key, _, trial| {
         on_progress(RunProgress::Aside);
@@ -255,6 +257,7 @@ pub fn examine_without_follow_ups<X: Experiment>(
     runs: impl Iterator<Item = (u64, u64)>,
     on_progress: &mut dyn FnMut(RunProgress),
 ) -> (Finding, u64) {
+    crate::not_in_a_browser!();
     let mut schedules = 0;
     for key in runs.map(|(seed, index)| RunKey::new(seed, check, index)) {
         let (plan, trial) = key.run(experiment, check);
@@ -277,6 +280,7 @@ pub fn replay<X: Experiment>(
     token: &Token,
     mut on_progress: impl FnMut(RunProgress),
 ) -> Result<Finding, TokenError> {
+    crate::not_in_a_browser!();
     let _run = narration::begin(&token.check, || (token.schedule.clone(), None));
     Ok(resolve_token(experiment, token)?.report(&mut on_progress))
 }
@@ -292,6 +296,7 @@ pub fn replay_edited<X: Experiment>(
     edit: impl FnOnce(&mut [X::Entry]),
     mut on_progress: impl FnMut(RunProgress),
 ) -> Result<Finding, TokenError> {
+    crate::not_in_a_browser!();
     let mut case = resolve_token(experiment, token)?;
     edit(&mut case.plan.entries);
     Ok(case.report(&mut on_progress))
@@ -300,6 +305,7 @@ pub fn replay_edited<X: Experiment>(
 /// Whether the promise is kept in the schedule of a token. If it is not, or if there is no such schedule, [`replay`]
 /// says why.
 pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
+    crate::not_in_a_browser!();
     let _run = narration::begin(&token.check, || (token.schedule.clone(), None));
     resolve_token(experiment, token).is_ok_and(|case| case.run(Detail::Verdict).outcome == Outcome::Kept)
 }

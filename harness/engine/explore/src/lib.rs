@@ -39,6 +39,17 @@ pub use trial::{
     Detail, Evidence, Experiment, Intervals, Outcome, Remark, Resolved, RunProgress, Trial, Verdict, Violation,
 };
 
+/// Begins a generic function that no play needs. The modules of the static site only play runs. With this they leave out
+/// the rest of the function, and all that only it calls, which would be compiled for each exercise.
+#[macro_export]
+macro_rules! not_in_a_browser {
+    () => {
+        if cfg!(target_family = "wasm") {
+            unreachable!("a WebAssembly module only plays runs");
+        }
+    };
+}
+
 /// Another way to look for a failure of the same promise.
 pub trait SearchEngine: Send + Sync + 'static {
     /// Runs the whole search, or a deeper one. A failure that it finds is named by [`RunId::Spelled`].

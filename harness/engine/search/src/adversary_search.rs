@@ -66,6 +66,7 @@ impl<X: Protocol, R: Monitor<X>> SearchEngine for AdversarySearch<X, R> {
     }
 
     fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
+        explore::not_in_a_browser!();
         let small = (self.small)();
         let nodes = small.configs.len();
         let mut bounds = small.bounds;

@@ -301,6 +301,7 @@ impl<X: Protocol, R: Monitor<X>> SearchEngine for PartSearch<X, R> {
     }
 
     fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
+        explore::not_in_a_browser!();
         let found = match self.found[usize::from(deep)].get_or_init(|| self.runs.run(deep, on_progress)) {
             Err(path) if matches!(self.runs.play(path, &self.part, path.len()), Finding::Holds) => {
                 ClusterRuns { rule: self.part.clone(), small: self.runs.small.clone(), ..self.runs }

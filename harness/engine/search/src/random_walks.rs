@@ -274,6 +274,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> WalksOfCheck<O> {
 
 impl<O: Oracle<Of: Protocol<Config = ()>>> SearchEngine for WalksOfCheck<O> {
     fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult {
+        explore::not_in_a_browser!();
         let SharedResult { runs, broken } =
             self.walks.found[usize::from(deep)].get_or_init(|| self.walks.run(deep, on_progress));
         let Some((nodes, moves)) = self.checks.iter().find_map(|check| broken.get(&Some(*check))).or(broken.get(&None))

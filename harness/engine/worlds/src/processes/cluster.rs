@@ -29,6 +29,7 @@ pub type Nodes<X> = fn(Vec<<X as Protocol>::Config>) -> Box<dyn Host<X>>;
 
 /// Nodes that run in separate processes. It is used as the [`Nodes`] of a judge.
 pub fn remote<X: Protocol>(configs: Vec<X::Config>) -> Box<dyn Host<X>> {
+    explore::not_in_a_browser!();
     Box::new(Remote::new(&configs, SPAWNER))
 }
 

@@ -238,6 +238,7 @@ impl RealRunSpec {
 fn client<X: Workload>(playground: &DynPlayground<X>) -> MakeClient {
     let playground = playground.clone();
     Box::new(move |nodes| {
+        explore::not_in_a_browser!();
         let playground = playground.clone();
         let mut start = (playground.start)();
         start.setup.nodes = nodes.unwrap_or(start.setup.nodes);

@@ -253,6 +253,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
     }
 
     fn printed(&self, moves: &[Move]) -> Option<Printed> {
+        explore::not_in_a_browser!();
         if self.has_triggered_rules {
             return None;
         }
@@ -268,6 +269,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
     }
 
     fn run_script(&self, script: &CallList, detail: Detail) -> Option<Breach> {
+        explore::not_in_a_browser!();
         let Steerable { clients, playground, .. } = self.of;
         Scripted { clients, playground, schedule: &self.schedule }.run(script, detail)
     }

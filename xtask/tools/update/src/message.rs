@@ -123,7 +123,7 @@ impl Message<'_> {
         }
         let action = match self.goes_back {
             true => "An older contract may ask for more, so run `cargo xtask check`.",
-            false => "You needn't do anything: a new contract never asks for more.",
+            false => "What has passed stays passed until you check it again.",
         };
         wrap::paragraphs(&format!("The contract or the stub of {count} of them has changed. {action}"), "", COLUMNS)
     }
@@ -197,7 +197,7 @@ mod tests {
             let message = Message { plan: &plan, new: &Version::new(), kept: "kept", goes_back: false };
             let told = message.summary();
             assert!(told.lines().count() <= MAX_LINES && told.lines().all(|line| line.len() <= COLUMNS), "{told}");
-            assert!(told.contains("40 of them has changed. You needn't do anything"), "{told}");
+            assert!(told.contains("40 of them has changed. What has passed stays"), "{told}");
             assert_eq!(told.contains("Look at"), files > 0, "{told}");
             assert!(told.contains("0.5.0: Item 0.\n"), "{told}");
             assert!(files > 1 || told.contains("0.5.0: Item 1.\n") && told.contains("0.4.0: Item 1.\n"), "{told}");

@@ -158,7 +158,7 @@ fn answer(QuestionAndKey { question, key }: &QuestionAndKey) -> Markup {
         h2 { "To step on" }
         p { "In the student's own checkout, this opens the whole run. Go to " (ms(question.now.at_us)) "." }
         pre { "cargo xtask play " (key.token) }
-        p.soft { "With " code { "--root DIR" } " it plays a submission on your machine, without a jail." }
+        p.soft { "With " code { "--root DIR" } " it plays a submission on your machine, in a sandbox." }
     }
 }
 

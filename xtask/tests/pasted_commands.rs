@@ -24,7 +24,7 @@ const UNIX_PROGRAMS: &str = "export unset source env printf grep sed touch chmod
 const SHELLS: [&str; 3] = ["bash", "zsh", "powershell"];
 
 /// Folders with what is built, what learners write, and what tests feed to the course.
-const SKIPPED_FOLDERS: [&str; 6] = ["target", "book", "node_modules", "exercises", "projects", "snapshots"];
+const SKIPPED_FOLDERS: [&str; 6] = ["target", "lessons/book", "node_modules", "exercises", "projects", "snapshots"];
 
 fn is_among(names: &str, word: &str) -> bool {
     names.split(' ').any(|name| name == word)
@@ -222,7 +222,7 @@ fn files(folder: &Path) -> Vec<String> {
     let paths = entries.flat_map(|entry| {
         let name = entry.file_name().to_string_lossy().into_owned();
         match entry.file_type() {
-            _ if name.starts_with('.') || SKIPPED_FOLDERS.contains(&name.as_str()) => Vec::new(),
+            _ if name.starts_with('.') || SKIPPED_FOLDERS.iter().any(|it| entry.path().ends_with(it)) => Vec::new(),
             Ok(kind) if kind.is_dir() => files(&entry.path()),
             _ => vec![relative(testkit::root(), &entry.path())],
         }

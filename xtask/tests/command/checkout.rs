@@ -20,8 +20,8 @@ pub const FLAKY_RPC: &str = "exercises/ch01-what-is-a-distributed-system/src/fla
 /// Its reference solution.
 pub const SOLUTION: &str = "solutions/ch01-what-is-a-distributed-system/src/flaky_rpc.rs";
 
-/// Not part of the course. `book` is the built site, which another test may be replacing.
-const LEFT_OUT: [&str; 5] = [".git", "target", ".faultlines", "node_modules", "book"];
+/// Not part of the course. The last is the built site, which another test may be replacing.
+const LEFT_OUT: [&str; 5] = [".git", "target", ".faultlines", "node_modules", "lessons/book"];
 
 static ALONE: Mutex<()> = Mutex::new(());
 
@@ -191,7 +191,10 @@ pub fn mirror(original: &Path, copy: &Path) {
     fs::create_dir_all(copy).expect("the folder for tests is writable");
     let names = |folder: &Path| -> BTreeSet<_> {
         let entries = fs::read_dir(folder).expect("a folder of the checkout").flatten();
-        entries.map(|entry| entry.file_name()).filter(|name| !LEFT_OUT.iter().any(|out| name == out)).collect()
+        entries
+            .filter(|entry| !LEFT_OUT.iter().any(|out| entry.path().ends_with(out)))
+            .map(|entry| entry.file_name())
+            .collect()
     };
     let wanted = names(original);
     let found = names(copy);

@@ -13,6 +13,9 @@ const WAITING: [&str; 4] = ["join", "select", "select_biased", "try_join"];
 /// The names of the macros that keep no closure for later contain one of these.
 const IMMEDIATE: [&str; 7] = ["assert", "format", "matches", "panic", "print", "unreachable", "write"];
 
+/// Macros that always begin by evaluating their first operand.
+const ASSERTIONS: [&str; 3] = ["assert", "assert_eq", "assert_ne"];
+
 /// An arm of `select!`.
 struct Arm {
     /// The arm `else` has none.
@@ -31,6 +34,11 @@ impl Inserter<'_> {
             && let Ok(arms) = it.parse_body_with(arms)
         {
             return self.select(first_line, &arms);
+        }
+        if ASSERTIONS.contains(&name.as_str())
+            && let Ok(operand) = it.parse_body_with(first_operand)
+        {
+            self.begin(operand.span());
         }
         self.within.flow.may_leave();
         if WAITING.contains(&name.as_str()) || has_token(it.tokens.clone(), &["async", "await"]) {
@@ -62,6 +70,12 @@ fn has_token(tokens: TokenStream, words: &[&str]) -> bool {
         TokenTree::Group(group) => has_token(group.stream(), words),
         token => words.contains(&token.to_string().as_str()),
     })
+}
+
+fn first_operand(input: ParseStream<'_>) -> syn::Result<Expr> {
+    let operand = input.parse()?;
+    input.parse::<TokenStream>()?;
+    Ok(operand)
 }
 
 fn arms(input: ParseStream<'_>) -> syn::Result<Vec<Arm>> {

@@ -14,7 +14,7 @@ pub struct Jailer {
     launcher: Option<PathBuf>,
 }
 
-/// Why programs can't be jailed here, in words, and what to do.
+/// Why programs can't be sandboxed here, in words, and what to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lack {
     message: String,
@@ -52,7 +52,7 @@ impl Jailer {
     /// If this machine can't jail programs. The error says what is missing.
     pub fn probe(&self) -> Result<(), Lack> {
         let Some(launcher) = &self.launcher else {
-            return Err(Lack::new("Without a launcher nothing is jailed: programs can do whatever you can."));
+            return Err(Lack::new("Without a launcher there is no sandbox: programs can do whatever you can."));
         };
         let output = Command::new(launcher).arg(arguments::PROBE).stdin(Stdio::null()).output().map_err(|error| {
             Lack::new(format!("The launcher {} can't be started: {error}. Build it again.", launcher.display()))
@@ -113,7 +113,7 @@ mod tests {
 
     #[test]
     fn who_jails_nothing_says_so() {
-        assert!(Jailer::unsandboxed().probe().unwrap_err().to_string().contains("nothing is jailed"));
+        assert!(Jailer::unsandboxed().probe().unwrap_err().to_string().contains("there is no sandbox"));
     }
 
     #[test]

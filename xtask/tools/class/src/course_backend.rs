@@ -47,7 +47,7 @@ impl ThisCourse {
         let jailed = match Jailer::new(kit.jailer.clone()).probe() {
             Ok(()) => true,
             Err(lack) if args.allow_unsandboxed => {
-                eprintln!("note: submissions are graded without a jail, and can do whatever you can. {lack}");
+                eprintln!("note: submissions are graded without a sandbox, and can do whatever you can. {lack}");
                 false
             }
             Err(lack) => return Err(no_jail_error(&lack)),
@@ -110,9 +110,11 @@ impl Backend for ThisCourse {
         Judges::new(context, kit, lack.is_none(), None, &[], 1)?.self_test()?;
         match lack {
             None => eprintln!(
-                "Everything is built, and this machine can jail submissions: a program was compiled and run in the jail."
+                "Everything is built, and this machine has a sandbox for submissions: a program was compiled and run in it."
             ),
-            Some(lack) => eprintln!("Everything is built. A program was compiled and run, but without a jail. {lack}"),
+            Some(lack) => {
+                eprintln!("Everything is built. A program was compiled and run, but without a sandbox. {lack}")
+            }
         }
         Ok(())
     }
@@ -200,7 +202,7 @@ fn check_not_exposed(paths: [Option<&PathBuf>; 3]) -> Result<(), Failure> {
 
 fn no_jail_error(lack: &jail::Lack) -> Failure {
     Failure::new(format!(
-        "Submissions can't be jailed here, so they are not graded: {lack}\n\n--allow-unsandboxed grades them anyway. \
+        "Submissions can't be sandboxed here, so they are not graded: {lack}\n\n--allow-unsandboxed grades them anyway. \
          They can then do whatever you can, and every result says so."
     ))
 }

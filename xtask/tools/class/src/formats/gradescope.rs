@@ -112,7 +112,7 @@ fn to_text(results: &Results) -> String {
 fn opening(view: &Graded) -> String {
     let mut lines: Vec<String> = view.notes.iter().map(|note| plain::lines(note).trim_end().to_owned()).collect();
     if view.trust == Trust::Unsandboxed {
-        lines.push("This was graded without a jail around the submission.".to_owned());
+        lines.push("This was graded without a sandbox around the submission.".to_owned());
     }
     if lines.is_empty() {
         lines.push("Each test below is a promise that your code has to keep.".to_owned());

@@ -290,7 +290,7 @@ fn footer(report: &ClassReport, paint: Paint, width: usize) -> String {
     let mut out = wrap::paragraphs(&how, "", width);
     for (trust, what) in [
         (Trust::InProcess, "shared a process with the judge: in_process in the reports"),
-        (Trust::Unsandboxed, "ran without a jail and could do whatever you may do: unsandboxed in the reports"),
+        (Trust::Unsandboxed, "ran without a sandbox and could do whatever you may do: unsandboxed in the reports"),
     ] {
         let such = report.submissions.iter().filter(|graded| graded.trust == trust).count();
         if such > 0 {

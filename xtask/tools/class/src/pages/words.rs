@@ -99,13 +99,13 @@ pub(super) fn trust_in_short(trust: Trust) -> &'static str {
 
 pub(super) fn trust_explained(trust: Trust) -> &'static str {
     match trust {
-        Trust::Isolated => "The code ran jailed, in a process of its own, separate from the judge.",
+        Trust::Isolated => "The code ran in a sandbox, in a process of its own, separate from the judge.",
         Trust::InProcess => {
-            "Some exercise ran jailed, but in the same process as the judge. Malicious code could have forged its \
+            "Some exercise ran in a sandbox, but in the same process as the judge. Malicious code could have forged its \
              results; read the code where the score matters."
         }
         Trust::Unsandboxed => {
-            "The code ran without a jail and could do whatever the grading user may do. Trust these scores as far as \
+            "The code ran without a sandbox and could do whatever the grading user may do. Trust these scores as far as \
              you trust their authors."
         }
     }

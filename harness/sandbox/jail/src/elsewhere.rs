@@ -5,7 +5,7 @@ use std::io;
 use std::process::ExitCode;
 
 /// The error message, with advice.
-const LACK: &str = "This system has no jail: that needs Linux on x86-64, 64-bit Arm or RISC-V. Grade on such a \
+const LACK: &str = "This system has no sandbox: that needs Linux on x86-64, 64-bit Arm or RISC-V. Grade on such a \
     machine, in a virtual machine or in a container, or go on without a sandbox if you trust every submission.";
 
 /// Always fails here: nothing keeps a process of this system from starting others.

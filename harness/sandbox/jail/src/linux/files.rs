@@ -85,7 +85,7 @@ fn refused(error: &RulesetError) -> String {
 fn missing(status: LandlockStatus) -> String {
     match status {
         LandlockStatus::NotImplemented => {
-            "This kernel has no landlock, or a container forbids it. The jail needs Linux 5.19 or later. In a \
+            "This kernel has no landlock, or a container forbids it. The sandbox needs Linux 5.19 or later. In a \
              container, the seccomp profile must allow the landlock calls (the usual profiles of Docker and Podman \
              do)."
                 .to_owned()
@@ -96,7 +96,7 @@ fn missing(status: LandlockStatus) -> String {
                 .to_owned()
         }
         LandlockStatus::Available { effective_abi, .. } => format!(
-            "This kernel's landlock is too old: it has ABI {}, and the jail needs ABI {}, which came with Linux 5.19. \
+            "This kernel's landlock is too old: it has ABI {}, and the sandbox needs ABI {}, which came with Linux 5.19. \
              Update the kernel.",
             effective_abi as i32, MIN_ABI as i32
         ),

@@ -46,7 +46,7 @@ impl Judges {
             ))
         })?;
         self.compile_and_run_stub(chapter, exercise, &Code::new(stub)).map_err(|error| {
-            let jail_note = if self.jailed { " in the jail" } else { "" };
+            let jail_note = if self.jailed { " in the sandbox" } else { "" };
             let (what, why, advice) = match error {
                 SelfTestError::Machine(why) => ("tried", why, "Is there room on the disk, and for more processes?"),
                 SelfTestError::Compiling(why) if is_about_the_linker(&why) => ("compiled", why, LINKER_ADVICE),

@@ -63,7 +63,10 @@ fn a_solution_that_gnu_ld_has_linked_passes() {
 #[ignore = "push tier: builds the judge and uses the jail"]
 fn a_missing_linker_is_named_as_the_fault_of_the_machine() {
     let told = Bench::with("-Clinker=no-such-cc").refusal();
-    assert!(told.starts_with("This machine can't grade") && told.contains("can't be compiled in the jail"), "{told}");
+    assert!(
+        told.starts_with("This machine can't grade") && told.contains("can't be compiled in the sandbox"),
+        "{told}"
+    );
     assert!(told.contains("linker `no-such-cc` not found") && told.contains("build-essential"), "{told}");
     assert!(!told.contains("Is that type public"), "{told}");
 }
@@ -90,7 +93,7 @@ fn a_program_that_can_not_be_started_is_reported_with_the_cause() {
     let bench = Bench::with("-Clink-arg=-Wl,--dynamic-linker=/lib/no-such-loader.so");
     let told = bench.refusal();
     let cause = "program: No such file or directory";
-    assert!(told.contains("can't be run in the jail") && told.contains(cause), "{told}");
+    assert!(told.contains("can't be run in the sandbox") && told.contains(cause), "{told}");
     let Err(GradingError::Local(why)) = bench.grade() else { panic!("it has no verdict, and may get one later") };
     assert!(why.contains("no process could be started") && why.contains(cause), "{why}");
 }
@@ -101,5 +104,5 @@ fn prepare_runs_a_program_in_the_jail() {
     let mut class = Command::new(env!("CARGO_BIN_EXE_class"));
     let output = class.arg("prepare").current_dir(env!("CARGO_MANIFEST_DIR")).output().expect("it was built");
     let told = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success() && told.contains("compiled and run in the jail"), "{told}");
+    assert!(output.status.success() && told.contains("compiled and run in it"), "{told}");
 }

@@ -56,7 +56,7 @@ pub async fn selects(polls: u32) -> Option<u32> {                        //= +-+
 pub async fn await_in_a_macro() {                                        //= +-
     let first = 1;                                                       //= +-
     assert_eq!(                                                          //= +?
-        after(1, first).await,                                           //= ??
+        after(1, first).await,                                           //= +?
         1,                                                               //= ??
     );                                                                   //= ??
 }                                                                        //= -+

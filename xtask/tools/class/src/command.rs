@@ -83,10 +83,11 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     destinations::check(outputs, &Inputs::of_grade(args, outputs, &folder))?;
     // Do this before anything is built: a user who forgot --resume should not have to wait for the error.
     let mut claim = LockedFolder::take(&folder, args.resume)?;
-    let share = read_for_run(args, &class, sheet.as_ref(), &mut claim)?;
+    let mut share = read_for_run(args, &class, sheet.as_ref(), &mut claim)?;
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
     let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
     let decided = overrides(&everybody(&claim, &names, &share))?;
+    share.iter_mut().for_each(|submission| claim.add_doubts(submission, &decided));
     // Whoever grades one submission wants to see how it does, and the message about a withheld score shows that.
     if share.len() > 1 {
         let marking =
@@ -155,7 +156,6 @@ fn read_for_run(
     } else if args.resume && rule.is_some() {
         worksheet::check_no_time_is_lost(claim.earlier(), &share)?;
     }
-    share.iter_mut().for_each(|submission| claim.add_doubts(submission));
     claim.add_from_other_shares(moved);
     Ok(share)
 }

@@ -5,6 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::model::Override;
 use crate::times::Time;
 
 /// Something that the evidence about a submission leaves open.
@@ -35,6 +36,13 @@ pub enum About {
     RefusedFiles,
     /// Whether this exercise still counts. It has earned points in an earlier submission, and this one lacks it.
     LeftOut(String),
+    /// Whether an override still applies. It was written for other code.
+    OutdatedOverride {
+        /// The exercise whose code has changed.
+        exercise: String,
+        /// The override as it was then.
+        given: Override,
+    },
 }
 
 impl Doubt {

@@ -87,9 +87,12 @@ impl Overrides {
 
     /// Whether some exercise of that submission has an override or extra credit, for all its students or for one.
     pub fn changes_points(&self, submission: &str) -> bool {
-        let is_of_it =
-            |name: &String| name == submission || self.members.get(name).is_some_and(|one| one.group == submission);
-        self.marks.keys().chain(self.extra_credit.keys()).any(|(name, _)| is_of_it(name))
+        self.marks.keys().chain(self.extra_credit.keys()).any(|(name, _)| self.is_of(name, submission))
+    }
+
+    /// Whether an entry for `name` is for that submission, or for one of its students.
+    pub(crate) fn is_of(&self, name: &str, submission: &str) -> bool {
+        name == submission || self.members.get(name).is_some_and(|one| one.group == submission)
     }
 
     /// What was decided about how late a submission is.

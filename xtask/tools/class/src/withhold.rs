@@ -140,6 +140,11 @@ fn question(graded: &Graded, doubt: &Doubt, marking: Marking<'_>) -> Option<Ques
         About::RefusedFiles | About::LeftOut(_) if marking.is_for_the_student => return None,
         About::LeftOut(exercise) if graded.mark(exercise)?.overridden.is_some() => return None,
         About::LeftOut(exercise) => Remedy::EarlierPoints(exercise.clone()),
+        About::OutdatedOverride { exercise, given } => {
+            let mark = graded.mark(exercise)?;
+            let matters = mark.overridden.as_ref() == Some(given) && mark.points_of_checks() != given.points;
+            matters.then(|| Remedy::KeepOverride(exercise.clone()))?
+        }
         About::RefusedFiles => {
             let mut open = graded.marks.iter().filter(|mark| mark.overridden.is_none());
             Remedy::Points(open.find(|mark| graded.is_ungraded(&mark.exercise))?.exercise.clone())

@@ -14,6 +14,9 @@ pub struct Override {
     pub reason: String,
 }
 
+// Its points are never NaN.
+impl Eq for Override {}
+
 impl Override {
     /// The override in words, for an exercise that is worth `max_score`.
     pub fn describe(&self, max_score: f64) -> String {

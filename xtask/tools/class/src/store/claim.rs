@@ -13,6 +13,7 @@ use super::disk::{self, UNFINISHED};
 use super::load::{self, Results, read_part};
 use super::replaced::{self, Unreported};
 use super::{BUNDLE, Bundle, EARLIER, EXPORTED, HEADER, Header, LOCK, NOT_GRADED, OVERRIDES, PARTS, Store, part_path};
+use crate::overrides::Overrides;
 use crate::run::VerdictSink;
 use crate::work::{Note, Submission};
 
@@ -136,14 +137,15 @@ impl LockedFolder {
         }
     }
 
-    /// Adds to a submission what the results that are resumed leave open about it.
-    pub(crate) fn add_doubts(&self, submission: &mut Submission) {
-        if self.resume
-            && let Some(earlier) = &self.earlier
-        {
-            let doubts = replaced::left_out(earlier, submission);
-            submission.notes.extend(doubts.into_iter().map(Note::Doubt));
+    /// Adds to a submission what the earlier results leave open about it.
+    pub(crate) fn add_doubts(&self, submission: &mut Submission, overrides: &Overrides) {
+        let Some(earlier) = &self.earlier else { return };
+        // The folder's overrides apply to a run that resumes nothing, too.
+        let mut doubts = replaced::outdated_overrides(earlier, submission, overrides);
+        if self.resume {
+            doubts.extend(replaced::left_out(earlier, submission));
         }
+        submission.notes.extend(doubts.into_iter().map(Note::Doubt));
     }
 
     /// Tells the run about submissions that the folder has results of, and that belong to another share from here on.

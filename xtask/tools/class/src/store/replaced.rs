@@ -14,6 +14,7 @@ use super::load::{self, Results};
 use super::{EARLIER, Entry, disk};
 use crate::doubt::{About, Doubt};
 use crate::model::Origin;
+use crate::overrides::Overrides;
 use crate::work::{Note, Source, Submission, VerdictRecord};
 
 const FILE: &str = "replaced.json";
@@ -76,6 +77,30 @@ pub(super) fn left_out(earlier: &Results, new: &Submission) -> Vec<Doubt> {
         is_raised(doubt) || earlier.parts.iter().any(|part| part.exercise == **exercise && has_earned(part))
     };
     doubts.filter(is_open).map(|(_, doubt)| doubt).collect()
+}
+
+/// A doubt for each override of an exercise in which `new` has other code than its predecessor in the `earlier` results.
+pub(super) fn outdated_overrides(earlier: &Results, new: &Submission, overrides: &Overrides) -> Vec<Doubt> {
+    let entry = Entry::of(new);
+    let mut doubts = Vec::new();
+    for old in earlier.header.submissions.iter().filter(|old| is_successor(old, &entry)) {
+        let is_theirs = |name: &str| overrides.is_of(name, &old.name) || overrides.is_of(name, &new.name);
+        for ((_, exercise), given) in overrides.marks.iter().filter(|((name, _), _)| is_theirs(name)) {
+            let Some(answer) = new.answers.iter().find(|answer| answer.exercise == *exercise) else { continue };
+            let is_other = |part: &VerdictRecord| {
+                part.submission == old.name && part.exercise == *exercise && part.source != answer.source
+            };
+            let doubt = Doubt {
+                about: About::OutdatedOverride { exercise: exercise.clone(), given: given.clone() },
+                why: format!("Its code for {exercise} has changed since that exercise got an override."),
+            };
+            let is_open = Note::doubts(&old.notes).contains(&doubt) || earlier.parts.iter().any(is_other);
+            if is_open && matches!(answer.source, Source::Text(_)) && !doubts.contains(&doubt) {
+                doubts.push(doubt);
+            }
+        }
+    }
+    doubts
 }
 
 fn is_successor(old: &Entry, new: &Entry) -> bool {

@@ -31,6 +31,8 @@ pub(super) enum Remedy {
     Points(String),
     /// Whether this exercise keeps the points that an earlier submission has earned.
     EarlierPoints(String),
+    /// Whether the override of this exercise applies to its new code.
+    KeepOverride(String),
     ReplaceGrade,
 }
 
@@ -52,6 +54,9 @@ impl Remedy {
             Remedy::Points(exercise) => overrides::template(name, exercise, 0.0),
             Remedy::EarlierPoints(exercise) => format!(
                 "[[decision]]\nstudent = {student}\ncounts = true  # gives {exercise} no points; an [[override]] gives it some"
+            ),
+            Remedy::KeepOverride(exercise) => format!(
+                "[[decision]]\nstudent = {student}\ncounts = true  # keeps the override of {exercise}; or edit or delete that override"
             ),
             Remedy::ReplaceGrade => format!(
                 "[[decision]]\nstudent = {student}\nreplace_grade = true  # or `counts = false`, to keep Moodle's grade"
@@ -75,7 +80,7 @@ impl Remedy {
             Remedy::Draft => {
                 vec![format!("To decide for all drafts, add a table [class] to {FILE}, with: drafts_count = true (or false)")]
             }
-            Remedy::Counts | Remedy::EarlierPoints(_) => Vec::new(),
+            Remedy::Counts | Remedy::EarlierPoints(_) | Remedy::KeepOverride(_) => Vec::new(),
             Remedy::Points(_) => {
                 vec!["If you get a refused file again, run your `grade` command with --resume.".to_owned()]
             }

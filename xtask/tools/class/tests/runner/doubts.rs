@@ -39,7 +39,7 @@ pub fn attempt(classroom: &Classroom, line: &str) -> Ran {
 
 /// `NAME SCORE` of each submission that has a score, and what the command has said.
 #[track_caller]
-fn scores(classroom: &Classroom, line: &str, status: i32) -> (Vec<String>, String) {
+pub fn scores(classroom: &Classroom, line: &str, status: i32) -> (Vec<String>, String) {
     let ran = attempt(classroom, &format!("{line} --json")).exits(status);
     let report: Value = serde_json::from_str(&ran.stdout).unwrap();
     let score = |one: &Value| format!("{} {}", one["name"].as_str().unwrap(), one["score"].as_f64().unwrap());

@@ -5,13 +5,14 @@ use std::fs;
 use libtest_mimic::Trial;
 
 use crate::command::Classroom;
-use crate::doubts::attempt;
-use crate::platforms::{ALL_EXTENSIONS_LISTED, says};
+use crate::doubts::{attempt, printed_entries, scores};
+use crate::platforms::{ALL_EXTENSIONS_LISTED, RIGHT, WRONG, classroom, says};
 use crate::trial;
 
 pub fn trials() -> Vec<Trial> {
     vec![
         trial("an_upload_that_lacks_an_earlier_exercise_has_no_score_until_that_is_decided", late_upload),
+        trial("an_override_for_earlier_code_is_in_doubt_until_it_is_kept_or_changed", outdated_override),
         trial("the_same_code_at_a_later_time_is_a_replacement", same_code),
         trial("a_student_who_hands_in_again_with_a_partner_is_named", partner),
         trial("a_replacement_is_named_without_resume_and_without_a_header", other_paths),
@@ -66,6 +67,29 @@ fn late_upload() {
     assert!(score == Some(16.0) && !said.contains("replaced"), "{score:?}: {said}");
     assert_eq!(fs::read_dir(classroom.path("results/earlier")).unwrap().count(), 1);
     assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, Some(10.0));
+}
+
+fn outdated_override() {
+    let given =
+        |points| format!("[[override]]\nstudent = 'ada'\nexercise = 'raft'\npoints = {points}\nreason = 'Close.'\n");
+    for option in ["", "--resume"] {
+        let classroom = classroom(&[("class/ada/raft.rs", WRONG), ("class/ben/raft.rs", RIGHT)]);
+        let grade = format!("class --assignment homework-3.toml --out results {option}");
+        scores(&classroom, &grade, 0);
+        classroom.write("results/overrides.toml", given(32));
+        assert_eq!(scores(&classroom, &grade, 0).0, ["ada 32", "ben 40"]);
+        classroom.write("class/ada/raft.rs", RIGHT);
+        scores(&classroom, &grade, 1);
+        let (all, said) = scores(&classroom, &grade, 1);
+        assert_eq!(all, ["ben 40"], "the doubt outlives the run that has raised it");
+        says(&said, &["Its code for raft has changed since that exercise got an override"]);
+        for (decided, score) in
+            [(given(32) + &printed_entries(&said), "ada 32"), (given(35), "ada 35"), (String::new(), "ada 40")]
+        {
+            classroom.write("results/overrides.toml", decided);
+            assert_eq!(scores(&classroom, "merge results", 0).0, [score, "ben 40"]);
+        }
+    }
 }
 
 fn same_code() {

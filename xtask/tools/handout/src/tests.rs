@@ -235,6 +235,7 @@ fn no_guide_in_the_handout_links_to_a_file_that_is_left_out() {
     let scratch = Scratch::new("handout-links");
     make(checkout(), &scratch.0, None).unwrap();
     let mut links = 0;
+    let mut broken = Vec::new();
     for (page, file) in read(&scratch.0) {
         // The book checks the links of the lessons.
         if !page.ends_with(".md") || page.starts_with("lessons/") {
@@ -243,11 +244,13 @@ fn no_guide_in_the_handout_links_to_a_file_that_is_left_out() {
         let text = file.text();
         let targets = text.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
         for target in targets.filter(|target| !target.starts_with("http")) {
-            assert!(scratch.0.join(&page).with_file_name(target).exists(), "{page}: {target}");
+            if !scratch.0.join(&page).with_file_name(target).exists() {
+                broken.push(format!("{page}: {target}"));
+            }
             links += 1;
         }
     }
-    assert!(links > 20, "{links}");
+    assert!(links > 20 && broken.is_empty(), "{links} links, of which these are broken: {broken:#?}");
 }
 
 #[test]

@@ -87,7 +87,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
     let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
     let decided = overrides(&everybody(&claim, &names, &share))?;
-    share.iter_mut().for_each(|submission| claim.add_doubts(submission, &decided));
+    share.iter_mut().for_each(|submission| claim.add_doubts(submission, |name| decided.marks_of(name)));
     // Whoever grades one submission wants to see how it does, and the message about a withheld score shows that.
     if share.len() > 1 {
         let marking =

@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::Override;
+use crate::adjustments::Override;
 use crate::times::Time;
 
 /// Something that the evidence about a submission leaves open.

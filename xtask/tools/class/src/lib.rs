@@ -40,6 +40,7 @@
 use unify as _;
 
 pub mod adjust;
+mod adjustments;
 pub mod assignment;
 pub mod backend;
 pub mod cli;

@@ -9,9 +9,7 @@ use crate::assignment::Visibility;
 use crate::doubt::Doubt;
 use crate::plain;
 
-mod adjustments;
-
-pub use adjustments::{ExtraCredit, Override, Penalty};
+pub use crate::adjustments::{ExtraCredit, Override, Penalty};
 
 pub use gradebook::Platform;
 

@@ -90,8 +90,13 @@ impl Overrides {
         self.marks.keys().chain(self.extra_credit.keys()).any(|(name, _)| self.is_of(name, submission))
     }
 
-    /// Whether an entry for `name` is for that submission, or for one of its students.
-    pub(crate) fn is_of(&self, name: &str, submission: &str) -> bool {
+    /// The overrides of that submission and of its students, each with its exercise.
+    pub(crate) fn marks_of(&self, submission: &str) -> Vec<(&String, &Override)> {
+        let theirs = self.marks.iter().filter(|((name, _), _)| self.is_of(name, submission));
+        theirs.map(|((_, exercise), given)| (exercise, given)).collect()
+    }
+
+    fn is_of(&self, name: &str, submission: &str) -> bool {
         name == submission || self.members.get(name).is_some_and(|one| one.group == submission)
     }
 

@@ -13,7 +13,7 @@ use super::disk::{self, UNFINISHED};
 use super::load::{self, Results, read_part};
 use super::replaced::{self, Unreported};
 use super::{BUNDLE, Bundle, EARLIER, EXPORTED, HEADER, Header, LOCK, NOT_GRADED, OVERRIDES, PARTS, Store, part_path};
-use crate::overrides::Overrides;
+use crate::model::Override;
 use crate::run::VerdictSink;
 use crate::work::{Note, Submission};
 
@@ -137,11 +137,16 @@ impl LockedFolder {
         }
     }
 
-    /// Adds to a submission what the earlier results leave open about it.
-    pub(crate) fn add_doubts(&self, submission: &mut Submission, overrides: &Overrides) {
+    /// Adds to a submission what the earlier results leave open about it. `overrides_of` gives the exercises and
+    /// overrides of the submission with a name.
+    pub(crate) fn add_doubts<'o>(
+        &self,
+        submission: &mut Submission,
+        overrides_of: impl Fn(&str) -> Vec<(&'o String, &'o Override)>,
+    ) {
         let Some(earlier) = &self.earlier else { return };
         // The folder's overrides apply to a run that resumes nothing, too.
-        let mut doubts = replaced::outdated_overrides(earlier, submission, overrides);
+        let mut doubts = replaced::outdated_overrides(earlier, submission, overrides_of);
         if self.resume {
             doubts.extend(replaced::left_out(earlier, submission));
         }

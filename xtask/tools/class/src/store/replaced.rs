@@ -13,8 +13,7 @@ use super::absent::{are_other_people, have_a_student_in_common};
 use super::load::{self, Results};
 use super::{EARLIER, Entry, disk};
 use crate::doubt::{About, Doubt};
-use crate::model::Origin;
-use crate::overrides::Overrides;
+use crate::model::{Origin, Override};
 use crate::work::{Note, Source, Submission, VerdictRecord};
 
 const FILE: &str = "replaced.json";
@@ -80,12 +79,15 @@ pub(super) fn left_out(earlier: &Results, new: &Submission) -> Vec<Doubt> {
 }
 
 /// A doubt for each override of an exercise in which `new` has other code than its predecessor in the `earlier` results.
-pub(super) fn outdated_overrides(earlier: &Results, new: &Submission, overrides: &Overrides) -> Vec<Doubt> {
+pub(super) fn outdated_overrides<'o>(
+    earlier: &Results,
+    new: &Submission,
+    overrides_of: impl Fn(&str) -> Vec<(&'o String, &'o Override)>,
+) -> Vec<Doubt> {
     let entry = Entry::of(new);
     let mut doubts = Vec::new();
     for old in earlier.header.submissions.iter().filter(|old| is_successor(old, &entry)) {
-        let is_theirs = |name: &str| overrides.is_of(name, &old.name) || overrides.is_of(name, &new.name);
-        for ((_, exercise), given) in overrides.marks.iter().filter(|((name, _), _)| is_theirs(name)) {
+        for (exercise, given) in [overrides_of(&old.name), overrides_of(&new.name)].concat() {
             let Some(answer) = new.answers.iter().find(|answer| answer.exercise == *exercise) else { continue };
             let is_other = |part: &VerdictRecord| {
                 part.submission == old.name && part.exercise == *exercise && part.source != answer.source

@@ -178,7 +178,7 @@ fn build_toolchain(context: &Context, chapters: &Chapters) -> Result<Toolchain, 
     if !cfg!(unix) {
         return Err(Failure::new(
             "A class can't be graded on this system: every process of a submission is a fork of another.\n\nGrade on Linux, \
-             where submissions are jailed too; the Windows Subsystem for Linux, a virtual machine or a container will do.",
+             where submissions are sandboxed too; the Windows Subsystem for Linux, a virtual machine or a container will do.",
         ));
     }
     let meter = Meter::new();

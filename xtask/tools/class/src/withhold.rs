@@ -132,8 +132,8 @@ fn out_of_time(complete: &CompleteSubmission, overrides: &Overrides) -> Vec<Ques
 fn question(graded: &Graded, doubt: &Doubt, marking: Marking<'_>) -> Option<Question> {
     let overrides = marking.overrides;
     let remedy = match &doubt.about {
-        _ if overrides.counts(&graded.name).is_some() => return None,
         About::Time { .. } => return None,
+        About::Draft | About::Owner if overrides.counts(&graded.name).is_some() => return None,
         About::Draft if overrides.class.drafts_count.is_some() => return None,
         About::Draft => Remedy::Draft,
         About::Owner => Remedy::Counts,
@@ -146,8 +146,9 @@ fn question(graded: &Graded, doubt: &Doubt, marking: Marking<'_>) -> Option<Ques
             matters.then(|| Remedy::KeepOverride(exercise.clone()))?
         }
         About::RefusedFiles => {
-            let mut open = graded.marks.iter().filter(|mark| mark.overridden.is_none());
-            Remedy::Points(open.find(|mark| graded.is_ungraded(&mark.exercise))?.exercise.clone())
+            let open = graded.marks.iter().filter(|it| it.overridden.is_none() && graded.is_ungraded(&it.exercise));
+            let exercises = Vec::from_iter(open.map(|mark| mark.exercise.clone()));
+            (!exercises.is_empty()).then_some(Remedy::Points(exercises))?
         }
     };
     Some(Question { why: doubt.why.clone(), remedy })

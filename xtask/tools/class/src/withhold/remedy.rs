@@ -27,8 +27,8 @@ pub(super) enum Remedy {
     Days(Unclear, u32),
     Draft,
     Counts,
-    /// The points of this exercise.
-    Points(String),
+    /// The points of these exercises.
+    Points(Vec<String>),
     /// Whether this exercise keeps the points that an earlier submission has earned.
     EarlierPoints(String),
     /// Whether the override of this exercise applies to its new code.
@@ -51,13 +51,15 @@ impl Remedy {
             Remedy::Draft | Remedy::Counts => {
                 format!("[[decision]]\nstudent = {student}\ncounts = true  # false leaves it without a score")
             }
-            Remedy::Points(exercise) => overrides::template(name, exercise, 0.0),
-            Remedy::EarlierPoints(exercise) => format!(
-                "[[decision]]\nstudent = {student}\ncounts = true  # gives {exercise} no points; an [[override]] gives it some"
-            ),
-            Remedy::KeepOverride(exercise) => format!(
-                "[[decision]]\nstudent = {student}\ncounts = true  # keeps the override of {exercise}; or edit or delete that override"
-            ),
+            Remedy::Points(exercises) => {
+                Vec::from_iter(exercises.iter().map(|exercise| overrides::template(name, exercise, 0.0))).join("\n\n")
+            }
+            Remedy::EarlierPoints(exercise) => {
+                format!("# Give {exercise} its earlier points, or 0.\n{}", overrides::template(name, exercise, 0.0))
+            }
+            Remedy::KeepOverride(exercise) => {
+                format!("# Delete the override of {exercise}. To apply it to the new code, change its points or its reason.")
+            }
             Remedy::ReplaceGrade => format!(
                 "[[decision]]\nstudent = {student}\nreplace_grade = true  # or `counts = false`, to keep Moodle's grade"
             ),

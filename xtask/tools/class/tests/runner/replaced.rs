@@ -5,7 +5,7 @@ use std::fs;
 use libtest_mimic::Trial;
 
 use crate::command::Classroom;
-use crate::doubts::{attempt, printed_entries, scores};
+use crate::doubts::{attempt, scores};
 use crate::platforms::{ALL_EXTENSIONS_LISTED, RIGHT, WRONG, classroom, says};
 use crate::trial;
 
@@ -56,17 +56,22 @@ fn late_upload() {
     assert_eq!(score, None, "the doubt outlives the run that has raised it");
     says(
         &said,
-        &["of Eli is replaced: 10 of 30 points before, no score yet.", "It lacks lamport_clock", "counts = true"],
+        &["of Eli is replaced: 10 of 30 points before, no score yet.", "It lacks lamport_clock", "points = 0"],
     );
-    let entry = &said[said.find("[[override]]").unwrap()..said.find("reason = ").unwrap()];
-    decide(&classroom, &format!("{entry}reason = 'It was on time.'"));
+    let given = |points| {
+        format!("[[override]]\nstudent = \"Eli\"\nexercise = \"lamport_clock\"\npoints = {points}\nreason = ")
+    };
+    says(&said, &[&given(10), &given(0)]);
+    decide(&classroom, "[[decision]]\nstudent = 'Eli'\ncounts = true");
+    assert_eq!(hand_in(&classroom, &["Eli"], "vector_clock", 22).0, None, "that decides nothing about points");
+    decide(&classroom, &(given(10) + "'It was on time.'"));
     let (score, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
     assert!(score == Some(24.0) && said.contains("10 of 30 points before, 24 of 30 points now"), "{score:?}: {said}");
-    decide(&classroom, "[[decision]]\nstudent = 'Eli'\ncounts = true");
+    decide(&classroom, &(given(0) + "'It was withdrawn.'"));
     let (score, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
     assert!(score == Some(16.0) && !said.contains("replaced"), "{score:?}: {said}");
     assert_eq!(fs::read_dir(classroom.path("results/earlier")).unwrap().count(), 1);
-    assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, Some(10.0));
+    assert_eq!(hand_in(&classroom, &["Eli"], "lamport_clock", 20).0, None, "the 0 was given for missing code");
 }
 
 fn outdated_override() {
@@ -82,13 +87,14 @@ fn outdated_override() {
         scores(&classroom, &grade, 1);
         let (all, said) = scores(&classroom, &grade, 1);
         assert_eq!(all, ["ben 40"], "the doubt outlives the run that has raised it");
-        says(&said, &["Its code for raft has changed since that exercise got an override"]);
-        for (decided, score) in
-            [(given(32) + &printed_entries(&said), "ada 32"), (given(35), "ada 35"), (String::new(), "ada 40")]
-        {
+        says(&said, &["Its code for raft has changed since that exercise got an override", "or its reason"]);
+        let confirmed = given(32).replace("Close.", "Still close.");
+        for (decided, score) in [(given(35), "ada 35"), (String::new(), "ada 40"), (confirmed, "ada 32")] {
             classroom.write("results/overrides.toml", decided);
             assert_eq!(scores(&classroom, "merge results", 0).0, [score, "ben 40"]);
         }
+        classroom.write("class/ada/raft.rs", [RIGHT, b"\n"].concat());
+        assert_eq!(scores(&classroom, &grade, 1).0, ["ben 40"], "it was confirmed only for the code before");
     }
 }
 

@@ -1,8 +1,5 @@
 //! The columns of each platform.
 
-use std::time::SystemTime;
-
-use chrono::{DateTime, SecondsFormat, Utc};
 use serde::{Deserialize, Serialize};
 
 use crate::entry::Entry;
@@ -39,8 +36,8 @@ impl Platform {
 }
 
 /// The headings, and a row for each entry. `title` names the assignment.
-pub fn rows(platform: Platform, title: &str, entries: &[Entry<'_>], now: SystemTime) -> Vec<Vec<String>> {
-    std::iter::once(header(platform, title)).chain(entries.iter().map(|entry| row(platform, entry, now))).collect()
+pub fn rows(platform: Platform, title: &str, entries: &[Entry<'_>]) -> Vec<Vec<String>> {
+    std::iter::once(header(platform, title)).chain(entries.iter().map(|entry| row(platform, entry))).collect()
 }
 
 /// Canvas: `lib/gradebook_importer.rb`. Moodle: `mod/assign/feedback/offline/importgradeslib.php`.
@@ -56,24 +53,19 @@ fn header(platform: Platform, title: &str) -> Vec<String> {
     columns.iter().map(|column| (*column).to_owned()).collect()
 }
 
-fn row(platform: Platform, entry: &Entry<'_>, now: SystemTime) -> Vec<String> {
+fn row(platform: Platform, entry: &Entry<'_>) -> Vec<String> {
     let [id, email] = [entry.id, entry.email].map(|cell| escape_formula(cell.unwrap_or_default()));
     let name = escape_formula(entry.name);
     let score = plain::points(entry.score);
     let most = plain::points(entry.max_score);
     match platform {
         Platform::Canvas => vec![name, id, String::new(), String::new(), String::new(), score],
-        Platform::Moodle => vec![format!("Participant {id}"), name, score, last_modified(now)],
+        // Without a time, Moodle keeps a grade that it already has, which may have been given by hand.
+        Platform::Moodle => vec![format!("Participant {id}"), name, score, "-".to_owned()],
         Platform::Gradescope => vec![name, id, email, score, most],
         Platform::GithubClassroom => vec![id, score, most],
         Platform::Classroom50 => vec![id, email, score, most],
     }
-}
-
-/// A time for Moodle's column "Last modified (grade)". Its import skips a row whose grade has changed since then, and reads
-/// the cell with PHP's `strtotime`. That takes `-` and most languages for 1970, and this form alike in every time zone.
-pub(crate) fn last_modified(time: SystemTime) -> String {
-    DateTime::<Utc>::from(time).to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
 /// What to do with the file.
@@ -83,8 +75,8 @@ pub fn import_instructions(platform: Platform, has_worksheet: bool) -> &'static 
         Platform::Moodle if has_worksheet => "Give the grade book to Moodle under \"Upload grading worksheet\".",
         Platform::Moodle => {
             "Give the grade book to Moodle under \"Upload grading worksheet\". If your Moodle is not in English, or groups \
-             handed in, download its own worksheet and name it after --worksheet. The import replaces grades that you \
-             have changed by hand."
+             handed in, download its own worksheet and name it after --worksheet. Do that to import grades a second \
+             time, too: with this file, Moodle skips every student whom you have already graded there."
         }
         Platform::Gradescope | Platform::GithubClassroom | Platform::Classroom50 => {
             "This platform imports no scores from a file. Use this file for your school's grade book."

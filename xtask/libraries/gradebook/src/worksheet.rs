@@ -9,13 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::SystemTime;
 
+use chrono::{DateTime, SecondsFormat, Utc};
 use intake::Limit;
 use spreadsheet::Row;
 use system::Failure;
 
 use crate::entry::{Entry, left_out};
 use crate::plain::{self, hundredths};
-use crate::platform::last_modified;
 use crate::roster::{self, Rows, id_in};
 
 mod hand_grades;
@@ -161,24 +161,21 @@ impl Worksheet {
 
     /// The column "Last modified (grade)", and what a row with a score gets there.
     ///
-    /// The present time lets an import replace the one before it. But an import writes the cells of feedback too, even
-    /// empty ones, and would erase what was typed into Moodle since the download. So these keep the time of the file.
+    /// Moodle skips a row that has changed since that time. So the time of the file protects the grades and comments that
+    /// were typed into Moodle after the download. Moodle reads the cell with PHP's `strtotime`. That takes `-` and most
+    /// languages for 1970, and RFC 3339 alike in every time zone.
     fn stamp(&self, now: SystemTime, notes: &mut Vec<String>) -> Option<(usize, String)> {
         let Some(column) = self.modified_column() else {
             notes
                 .push("The worksheet has no column \"Last modified (grade)\", which Moodle's import needs.".to_owned());
             return None;
         };
-        let has_feedback = column + 1 < self.header.len();
-        let saved = self.saved.filter(|_| has_feedback).map(|saved| last_modified(saved.min(now)));
-        notes.push(match &saved {
-            Some(saved) => format!(
-                "Moodle skips a row that was changed after {saved}, when the worksheet was saved. That protects newer \
-                 feedback. If you have imported grades since then, download the worksheet again."
-            ),
-            None => "The import replaces grades that you have changed by hand since the download.".to_owned(),
-        });
-        Some((column, saved.unwrap_or_else(|| last_modified(now))))
+        let saved = DateTime::<Utc>::from(self.saved?.min(now)).to_rfc3339_opts(SecondsFormat::Secs, true);
+        notes.push(format!(
+            "Moodle skips a row that was changed after {saved}, when the worksheet was saved. That protects newer grades \
+             and feedback. If you have imported grades since then, download the worksheet again."
+        ));
+        Some((column, saved))
     }
 
     fn modified_column(&self) -> Option<usize> {

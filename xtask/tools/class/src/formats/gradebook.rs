@@ -45,7 +45,7 @@ pub fn write(
     let entries: Vec<Entry<'_>> = students.iter().map(|(student, graded)| entry(student, graded)).collect();
     let rows = match worksheet {
         Some(worksheet) => worksheet.filled(&entries, now, &mut notes),
-        None => gradebook::rows(platform, report.assignment.as_deref().unwrap_or("Faultlines"), &entries, now),
+        None => gradebook::rows(platform, report.assignment.as_deref().unwrap_or("Faultlines"), &entries),
     };
     notes.extend(report.not_graded.iter().map(|one| left_out(&one.name, "it is not graded")));
     if platform == Platform::Moodle {

@@ -150,7 +150,7 @@ fn moodle() {
     run(&classroom, "submissions.zip --assignment homework-3.toml --resume --gradebook own.csv");
     says(
         &read(&classroom, "own.csv"),
-        &["Identifier,Full name,Grade,Last modified (grade)\r\nParticipant 1234567,Cid Lee,40,20"],
+        &["Identifier,Full name,Grade,Last modified (grade)\r\nParticipant 1234567,Cid Lee,40,-\r\n"],
     );
 }
 

@@ -43,12 +43,12 @@ pub fn write(title: &str, marking: &Marking, args: &MarkArgs) -> Result<Book, Fa
             Some((it.entry.name, it.student.canvas_id.as_deref()?))
         });
         notes.push(import_instructions(Platform::Canvas, false).to_owned());
-        let text = for_spreadsheets(gradebook::rows(Platform::Canvas, title, &entries, SystemTime::now()));
+        let text = for_spreadsheets(gradebook::rows(Platform::Canvas, title, &entries));
         return Ok(Book { text, notes, has_every_total: entries.len() == scored.len() });
     }
     // Gradescope's columns need no id of a platform, so they suit any list.
     let entries: Vec<Entry<'_>> = scored.iter().map(|it| it.entry).collect();
-    let text = for_spreadsheets(gradebook::rows(Platform::Gradescope, title, &entries, SystemTime::now()));
+    let text = for_spreadsheets(gradebook::rows(Platform::Gradescope, title, &entries));
     let note = "The grade book has names, ids and totals. For Canvas or Moodle, see docs/marking.md.";
     Ok(Book { text, notes: vec![note.to_owned()], has_every_total: true })
 }

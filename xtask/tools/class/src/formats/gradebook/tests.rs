@@ -29,9 +29,8 @@ fn class(platform: Platform, students: &[(&str, &str, f64)]) -> ClassReport {
     ClassReport::new(None, students.iter().map(graded).collect())
 }
 
-/// When the worksheet was saved, and when it is filled in.
+/// When the worksheet was saved.
 const SAVED: &str = "2026-11-20T21:11:00Z";
-const NOW: &str = "2026-11-21T21:11:00Z";
 
 fn filled(sheet: impl Into<Vec<u8>>, students: &[(&str, &str, f64)]) -> (Vec<String>, String) {
     let mut worksheet = Worksheet::parse(&spreadsheet::text::decode(&sheet.into()).unwrap()).unwrap();
@@ -59,7 +58,7 @@ fn a_worksheet_in_another_language_is_filled_in_with_its_decimal_mark_and_its_ma
                  Teilnehmer/in7;Zoe\u{308} O'Neil;Abgegeben;;100,00;Ja;-\n\n\
                  Teilnehmer/in17;Ben;Keine Abgabe;3,00;100,00;Ja;-\n";
     let (rows, notes) = filled(sheet, &[("Zo\u{eb} ONeil", "7", 31.5)]);
-    assert_eq!(rows[0], format!("Teilnehmer/in7,Zoe\u{308} O'Neil,Abgegeben,\"78,75\",\"100,00\",Ja,{NOW}"));
+    assert_eq!(rows[0], format!("Teilnehmer/in7,Zoe\u{308} O'Neil,Abgegeben,\"78,75\",\"100,00\",Ja,{SAVED}"));
     assert_eq!(rows[1], "Teilnehmer/in17,Ben,Keine Abgabe,\"3,00\",\"100,00\",Ja,-");
     assert!(notes.contains("40 points are 100"), "{notes}");
 }
@@ -182,7 +181,7 @@ fn a_worksheet_is_written_back_as_moodle_reads_it_however_a_spreadsheet_saved_it
 }
 
 #[test]
-fn a_score_gets_the_present_time_unless_its_import_could_erase_newer_feedback() {
+fn a_score_gets_the_time_of_the_worksheet_so_that_its_import_erases_nothing_newer() {
     let sheet = |heading: &str, cell: &str| {
         format!(
             "ID;Name;Bewertung;Bestwertung;Änderbar;Geändert (Abgabe);Text;Geändert (Bewertung){heading}\n\
@@ -191,8 +190,8 @@ fn a_score_gets_the_present_time_unless_its_import_could_erase_newer_feedback() 
         )
     };
     let (rows, notes) = filled(sheet("", ""), &[("Ann", "1", 7.5)]);
-    assert_eq!(rows[0], format!("Teilnehmer/in1,Ann,7.5,40,Ja,-,,{NOW}"));
-    assert!(rows[1].ends_with("Hallo,-") && notes.contains("replaces grades that you have changed by hand"), "{notes}");
+    assert_eq!(rows[0], format!("Teilnehmer/in1,Ann,7.5,40,Ja,-,,{SAVED}"));
+    assert!(rows[1].ends_with("Hallo,-") && notes.contains("protects newer grades"), "{notes}");
     let (rows, notes) = filled(sheet(";Feedback", ";-"), &[("Ann", "1", 7.5)]);
     assert_eq!(rows[0], format!("Teilnehmer/in1,Ann,7.5,40,Ja,-,,{SAVED},-"));
     assert!(notes.contains(SAVED) && notes.contains("download the worksheet again"), "{notes}");

@@ -9,6 +9,7 @@
 //! transactions that Jepsen records for Elle. Anomalies of transactions are described on standard error. The exit
 //! status is 0 if every file could be read and judged, whatever the verdicts, and 2 otherwise.
 
+use std::hash::Hash;
 use std::path::Path;
 use std::process::ExitCode;
 use std::time::Instant;
@@ -16,14 +17,14 @@ use std::time::Instant;
 use check::format::{self, FormatError};
 use check::linearizability::{self, Limits, Verdict};
 use check::objects::{Map, Register};
-use check::transactions::{self, Anomaly, Isolation};
+use check::transactions::{self, Anomaly, Isolation, Transactions};
 use intake::Refused;
 
 const USAGE: &str = "\
 usage: judge --model register|kv|lists FILE…
 
 Says of each history whether it is linearizable: `FILE linearizable|not|undecided MILLIS`; or how well transactions were isolated:
-`FILE strict-serializable|serializable|snapshot-isolation|read-committed|less MILLIS`, and what they lack for more on standard error.
+`FILE strict-serializable|serializable|snapshot-isolation|read-committed|less|undecided MILLIS`, with the anomalies on standard error.
 
   --model register   the files are Jepsen's jepsen.log, history.txt or history.edn: one register, initially nil
   --model kv         the files have a map of EDN for each event: get, put and append of strings under keys
@@ -115,9 +116,10 @@ fn judge(object: Object, file: &Path) -> Result<(&'static str, u128), String> {
         Object::Lists => {
             let history = format::transactions(&text).map_err(in_file)?;
             let found = transactions::find(&history, true).map_err(|error| error.to_string())?;
+            let said = isolation(&history, &found);
             let took = start.elapsed().as_millis();
             found.iter().for_each(|anomaly| eprintln!("{}: {}", file.display(), anomaly.drawn(&history)));
-            return Ok((isolation(&found), took));
+            return Ok((said, took));
         }
     };
     let said = match verdict {
@@ -128,13 +130,14 @@ fn judge(object: Object, file: &Path) -> Result<(&'static str, u128), String> {
     Ok((said, start.elapsed().as_millis()))
 }
 
-/// The strongest isolation level that allows these anomalies.
-fn isolation(found: &[Anomaly]) -> &'static str {
+/// The strongest isolation level that allows the anomalies of this history.
+fn isolation<K: Clone + Eq + Hash, E: Clone + Eq + Hash>(history: &Transactions<K, E>, found: &[Anomaly]) -> &'static str {
     let keeps = |isolation: Isolation| found.iter().all(|one| one.is_strict || !isolation.forbids(one.kind));
     match () {
         () if found.is_empty() => "strict-serializable",
         () if keeps(Isolation::Serializable) => "serializable",
-        () if keeps(Isolation::Snapshot) => "snapshot-isolation",
+        () if transactions::shows_snapshot_isolation(history) == Ok(true) => "snapshot-isolation",
+        () if keeps(Isolation::Snapshot) => "undecided",
         () if keeps(Isolation::ReadCommitted) => "read-committed",
         () => "less",
     }

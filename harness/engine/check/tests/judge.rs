@@ -138,6 +138,22 @@ fn a_byte_order_mark_changes_no_verdict() {
 }
 
 #[test]
+fn snapshot_isolation_is_not_claimed_if_appends_that_nobody_has_read_may_break_it() {
+    let of = |one: &str, other: &str| {
+        let event = |kind, process, steps: String| format!("{{:type :{kind}, :process {process}, :value [{steps}]}}\n");
+        let both = |kind, read| {
+            event(kind, 0, format!("[:r 1 {read}] [:append 2 1] {one}"))
+                + &event(kind, 1, format!("[:r 2 {read}] [:append 1 1] {other}"))
+        };
+        let later = event("invoke", 2, "[:append 3 9]".into()) + &event("ok", 2, "[:append 3 9]".into());
+        let history = file("unread.edn", both("invoke", "nil") + &both("ok", "[]") + &later);
+        code_and_text(&judge(&["--model", "lists", &history])).1.rsplit(' ').nth(1).unwrap().to_owned()
+    };
+    assert_eq!(of("[:append 3 1]", ""), "snapshot-isolation");
+    assert_eq!(of("[:append 3 1]", "[:append 3 2]"), "undecided");
+}
+
+#[test]
 fn a_failed_cas_had_no_effect_and_only_in_an_old_log_it_saw_another_value() {
     let lines = ["0\t:invoke\t:write\t1", "0\t:ok\t:write\t1", "0\t:invoke\t:cas\t[1 2]", "0\t:fail\t:cas\t[1 2]"];
     let log = |prefix: &str| lines.map(|line| format!("{prefix}{line}\n")).concat();

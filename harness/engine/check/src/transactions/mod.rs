@@ -6,8 +6,8 @@
 //! 2020, *Elle*). Nothing is guessed, and there is no search over all orders. A transaction whose outcome is unknown
 //! counts as committed if any of its elements was read.
 //!
-//! A history should end with a read of all keys, because the order of appends that nobody has read is unknown. If two
-//! transactions have such appends to one key, a violation of snapshot isolation may look like mere write skew.
+//! The order of appends that nobody has read is unknown. If two transactions have such appends to one key, a violation
+//! of snapshot isolation may look like mere write skew. [`shows_snapshot_isolation`] rules that out.
 //!
 //! ```
 //! use check::transactions::{Kind, Step, find};
@@ -301,7 +301,7 @@ where
     K: Clone + Eq + Hash,
     E: Clone + Eq + Hash,
 {
-    let versions::Versions { mut anomalies, before } = versions::Versions::of(history)?;
+    let versions::Versions { mut anomalies, before, .. } = versions::Versions::of(history)?;
     let mut graph = graph::Graph::of(history.len(), &before);
     if !graph.has_order(history, strict) {
         if strict {
@@ -314,4 +314,27 @@ where
     anomalies.sort_by_key(|anomaly| (anomaly.kind, anomaly.is_strict));
     anomalies.dedup_by_key(|anomaly| anomaly.kind);
     Ok(anomalies)
+}
+
+/// Whether the history certainly has snapshot isolation. It has if that level forbids none of its anomalies, even when
+/// the appends that nobody has read are put into the order in which their transactions finished. No other order is tried.
+///
+/// # Errors
+///
+/// If an element is appended to a key twice.
+pub fn shows_snapshot_isolation<K, E>(history: &Transactions<K, E>) -> Result<bool, Ambiguous>
+where
+    K: Clone + Eq + Hash,
+    E: Clone + Eq + Hash,
+{
+    let versions::Versions { mut anomalies, mut before, unordered } = versions::Versions::of(history)?;
+    for mut writers in unordered {
+        writers.sort_by_key(|writer| {
+            let operation = &history.operations()[*writer as usize];
+            operation.returned().map_or(operation.invoked.place, |over| over.place)
+        });
+        before.extend(writers.windows(2).map(|pair| (pair[0], pair[1], Because::Appended)));
+    }
+    anomalies.extend(cycles::find(&graph::Graph::of(history.len(), &before)));
+    Ok(!anomalies.iter().any(|anomaly| Isolation::Snapshot.forbids(anomaly.kind)))
 }

@@ -18,6 +18,8 @@ pub(super) struct Versions {
     pub anomalies: Vec<Anomaly>,
     /// Which transaction must have come before which, and why.
     pub before: Vec<Edge>,
+    /// For each list whose order is not fully known, the transactions with elements that nobody has read.
+    pub unordered: Vec<Vec<u32>>,
 }
 
 /// A step that appends.
@@ -74,7 +76,8 @@ impl Versions {
         analysis.check_order_of_own_appends();
         analysis.find_unseen_writes();
         analysis.find_readers();
-        Ok(analysis.found)
+        let unordered = analysis.lists.into_iter().map(|list| list.unseen).filter(|unseen| unseen.len() > 1).collect();
+        Ok(Versions { unordered, ..analysis.found })
     }
 }
 
@@ -92,7 +95,7 @@ struct ListAnalysis<'a, K, E> {
 
 impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> ListAnalysis<'a, K, E> {
     fn new(history: &'a Transactions<K, E>) -> Self {
-        let found = Versions { anomalies: Vec::new(), before: Vec::new() };
+        let found = Versions { anomalies: Vec::new(), before: Vec::new(), unordered: Vec::new() };
         ListAnalysis {
             history,
             keys: Interner::new(),

@@ -66,21 +66,31 @@ macro_rules! chapter {
         /// The `main` of this chapter's test target: every exercise whose feature is on.
         #[macro_export]
         macro_rules! grade {
+            $((@isolated $id, $d package:ident) => {
+                (|| {
+                    let serve = $d $krate::serve!($id, $d package::$id);
+                    $crate::grade::isolation::isolate($feature, $d $krate::$id::remote, serve).with_titles($d $krate::TITLES)
+                }) as fn() -> _
+            };)*
             ($d package:ident) => {
                 fn main() -> ::std::process::ExitCode {
-                    // `cargo xtask` sets this variable when it compiles.
-                    let main = const {
-                        if option_env!("FAULTLINES_TEXT").is_some() { $crate::grade::supervised } else { $crate::grade::main }
+                    // `cargo xtask` sets these variables when it compiles. The branch that a constant does not take is not
+                    // compiled.
+                    let main: fn(_) -> _ = const {
+                        if option_env!("FAULTLINES_TEXT").is_some() {
+                            $crate::grade::supervised
+                        } else {
+                            |exercises| {
+                                let isolated = [$(#[cfg(feature = $feature)] ($feature, $d $krate::grade!(@isolated $id, $d package)),)*];
+                                $crate::grade::main_with_isolation(exercises, &isolated)
+                            }
+                        }
                     };
                     main(::std::vec::Vec::from([$(
                         #[cfg(feature = $feature)]
-                        // The branch that a constant does not take is not compiled.
                         ($feature, const {
                             if $crate::grade::isolation::is_listed(option_env!("FAULTLINES_ISOLATED"), $feature) {
-                                (|| {
-                                    let serve = $d $krate::serve!($id, $d package::$id);
-                                    $crate::grade::isolation::isolate($feature, $d $krate::$id::remote, serve).with_titles($d $krate::TITLES)
-                                }) as fn() -> _
+                                $d $krate::grade!(@isolated $id, $d package)
                             } else {
                                 (|| $d $krate::exercise!($id, $d package::$id)) as fn() -> _
                             }

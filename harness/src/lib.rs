@@ -41,6 +41,6 @@ use allocator as _;
 /// The `main` of a grading program.
 pub mod grade {
     #[doc(hidden)]
-    pub use ::grade::{in_test, isolation};
+    pub use ::grade::{in_test, isolation, main_with_isolation};
     pub use ::grade::{main, supervised};
 }

@@ -2,7 +2,7 @@
 
 use course::checkout::{relative, restore_advice};
 use course::source::Source;
-use course::{Chapter, Context, scan, stub};
+use course::{Chapter, Context, stub};
 use supervise::grade::Request;
 use system::Failure;
 use system::git::Git;

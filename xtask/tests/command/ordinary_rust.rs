@@ -3,6 +3,7 @@
 use course::Course;
 use course::progress::Sources;
 use report::{CheckStatus, ExerciseResult, ExerciseStatus, Summary};
+use testkit::Ran;
 
 use crate::checkout::Checkout;
 
@@ -80,6 +81,14 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
         assert_eq!(check(&checkout, args).status, ExerciseStatus::Passed);
     }
 
+    let cargo_test = |names: &[&str]| {
+        let args = ["test", "-p", "ch03-exercises", "--test", "grade", "--", "--exact"];
+        Ran::of(&mut checkout.program(env!("CARGO"), &[&args, names].concat()))
+    };
+    write_solution(&checkout, GOSSIP, &[]);
+    let names = ["unique_ids::a_crash_breaks_no_promise", "gossip_broadcast::every_value_reaches_every_node"];
+    cargo_test(&names).exits(0).says("2 passed");
+
     // In one process, this counter would survive a crash.
     write_solution(&checkout, UNIQUE_IDS, &COUNTED_IN_A_STATIC);
     let mut result = check(&checkout, &["unique_ids/a_crash_breaks_no_promise"]);
@@ -87,6 +96,7 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
     let forgetful = result.checks.remove(0);
     assert_eq!(forgetful.status, CheckStatus::Violated);
     checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("handed out id");
+    cargo_test(&names).exits(101).says("handed out id").says("1 passed; 1 failed");
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use course::scan::tokens;
+use scan::tokens;
 
 /// The path of a module or an item, from the root of its crate.
 type ItemPath = Vec<String>;

@@ -131,7 +131,10 @@ fn judge(object: Object, file: &Path) -> Result<(&'static str, u128), String> {
 }
 
 /// The strongest isolation level that allows the anomalies of this history.
-fn isolation<K: Clone + Eq + Hash, E: Clone + Eq + Hash>(history: &Transactions<K, E>, found: &[Anomaly]) -> &'static str {
+fn isolation<K: Clone + Eq + Hash, E: Clone + Eq + Hash>(
+    history: &Transactions<K, E>,
+    found: &[Anomaly],
+) -> &'static str {
     let keeps = |isolation: Isolation| found.iter().all(|one| one.is_strict || !isolation.forbids(one.kind));
     match () {
         () if found.is_empty() => "strict-serializable",

@@ -9,8 +9,8 @@
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
-use std::fs;
 use std::hint::black_box;
+use std::io::{self, Write};
 use std::process::ExitCode;
 use std::str::FromStr;
 use std::sync::Arc;
@@ -19,11 +19,12 @@ use exercise::{BoundPromise, CheckTask, Exercise, Named};
 use explore::{Options, RunProgress, Token};
 use libtest_mimic::{Arguments, Completion, Failed, Trial};
 use report::{CheckResult, CheckStatus};
+use runtime::remote;
 use sim::inspect;
 use tell::stories::Stories;
 use tell::{CheckReport, Medium};
 
-use crate::built;
+use crate::{built, catch_worker_gone, source};
 
 /// How many lines are shown of the beginning of a run's prints, and as many of the end.
 const SHOWN_LINES: usize = 20;
@@ -45,7 +46,7 @@ struct Mode {
 }
 
 /// Runs the tests that the command line asks for.
-pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
+pub(super) fn run(exercises: Vec<Named>, isolated: &[Named]) -> ExitCode {
     let mut arguments = Arguments::from_args();
     // Checks watch the whole process (panics, memory), so they run one at a time.
     arguments.test_threads = Some(1);
@@ -54,31 +55,36 @@ pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
     }
     let mode = Mode { prints_all: arguments.nocapture, runs_alone: arguments.exact };
     let mut trials = Vec::new();
+    // Once a process has started workers, it runs all code in them. So the tests that need workers come last.
+    let mut last_trials = Vec::new();
     for (name, make) in exercises {
         let exercise = Arc::new(make());
         // With `--ignored`, a test without the mark would be filtered out, and an empty run exits with 0.
-        let is_ignored = (arguments.list || arguments.ignored) && is_untouched(&exercise);
+        let is_ignored = (arguments.list || arguments.ignored) && source::is_untouched(&exercise);
+        let code = source::code(&exercise);
+        let has_hand_written_hash = scan::has_hand_written_hash(&code);
+        let isolate = isolated.iter().find(|it| it.0 == name && scan::has_changing_static(&code)).map(|it| it.1);
         for (index, check) in exercise.checks.iter().enumerate() {
             let exercise = exercise.clone();
-            let title = format!("{name}::{}", check.name);
-            let trial = Trial::ignorable_test(title, move || test(&exercise, &exercise.checks[index], mode));
-            trials.push(trial.with_ignored_flag(is_ignored));
+            let trial = Trial::ignorable_test(format!("{name}::{}", check.name), move || {
+                sim::digest::set_hash_is_hand_written(has_hand_written_hash);
+                let exercise = isolate.map_or(exercise, |make| Arc::new(make()));
+                test(&exercise, &exercise.checks[index], mode)
+            });
+            if isolate.is_some() { &mut last_trials } else { &mut trials }.push(trial.with_ignored_flag(is_ignored));
         }
     }
+    trials.extend(last_trials);
     libtest_mimic::run(&arguments, trials).exit_code()
 }
 
-/// Whether the exercise's file is still its stub. Test runners start a test in the folder of its package.
-fn is_untouched(exercise: &Exercise) -> bool {
-    let Exercise { chapter, id, .. } = exercise;
-    let own = fs::read_to_string(format!("src/{id}.rs"));
-    let stub = fs::read_to_string(format!("../../harness/{chapter}/src/{id}/stub.rs"));
-    matches!((own, stub), (Ok(own), Ok(stub)) if own.lines().eq(stub.lines()))
-}
-
 fn test(exercise: &Exercise, check: &BoundPromise, mode: Mode) -> Result<Completion, Failed> {
-    let examine = || check.run(exercise, &CheckTask::Examine(Options::default()), &mut |_| {});
-    let result = if mode.prints_all { examine() } else { inspect::redirected(|_| {}, examine) };
+    remote::keep_prints(mode.prints_all);
+    let mut pass_prints_on = |_| drop(io::stdout().write_all(&remote::take_prints()));
+    let task = CheckTask::Examine(Options::default());
+    let run = || CheckReport { result: check.run(exercise, &task, &mut pass_prints_on), note: None };
+    let examine = || catch_worker_gone(check, run);
+    let result = if mode.prints_all { examine() } else { inspect::redirected(|_| {}, examine) }?.result;
     match result.status {
         CheckStatus::Holds => Ok(Completion::Completed),
         CheckStatus::NotImplemented if mode.runs_alone => Err(format!("not written yet: {}", result.message).into()),
@@ -148,11 +154,14 @@ fn printed_in(exercise: &Exercise, result: &CheckResult) -> Option<String> {
 fn with_prints<T>(work: impl FnOnce(&mut dyn FnMut(RunProgress)) -> T) -> (T, String) {
     let mut on_progress = |step| {
         if step == RunProgress::Story {
+            remote::keep_prints(true);
+            drop(remote::take_prints());
             reported_run_begins();
         }
     };
     let keep = |piece: &str| PRINTED.with_borrow_mut(|printed| printed.add(piece));
     let result = inspect::redirected(keep, || work(&mut on_progress));
+    keep(&String::from_utf8_lossy(&remote::take_prints()));
     (result, PRINTED.take().finish())
 }
 

@@ -11,6 +11,7 @@
 //!
 //! - `audit`: the rules that a story has to keep.
 //! - [`isolation`]: a grading program that starts its own workers, for code with a `static`.
+//! - `source`: the learner's files, as a test finds them.
 //! - `figure`: the figures that it draws on request; `built`: whether it was built with the right settings.
 
 mod as_tests;
@@ -20,6 +21,7 @@ mod count;
 mod figure;
 pub mod isolation;
 mod request;
+mod source;
 mod stall;
 mod witnesses;
 
@@ -61,13 +63,21 @@ static HAS_REPORTED: AtomicBool = AtomicBool::new(false);
 
 /// Grades what the command line asks for.
 pub fn main(exercises: Vec<Named>) -> ExitCode {
+    main_with_isolation(exercises, &[])
+}
+
+/// Like [`main`]. A test of code with a `static` that changes takes its exercise from the [`isolated`](isolation) ones.
+pub fn main_with_isolation(exercises: Vec<Named>, isolated: &[Named]) -> ExitCode {
+    if let Some(status) = isolation::work_if_asked(isolated) {
+        return status;
+    }
     if std::env::var_os(NONCE_ENV).is_some() {
         return supervised(exercises);
     }
     panics::watch_all_threads();
     match figure_asked_for() {
         Some(name) => figure::print(&exercises, &name),
-        None => as_tests::run(exercises),
+        None => as_tests::run(exercises, isolated),
     }
 }
 

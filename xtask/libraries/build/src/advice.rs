@@ -18,7 +18,7 @@ mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use course::scan::{self, Token, begins_with, item_length};
+use scan::{Token, begins_with, item_length};
 use system::printed::without_ansi;
 
 use self::message::{Location, Message};

@@ -29,7 +29,7 @@ const COURSE: [&str; 2] = ["harness", "xtask"];
 const GRADED: [&str; 1] = ["specimens"];
 
 /// The sources of the learner's command, with the libraries that it links.
-const COMMAND: [&str; 11] = [
+const COMMAND: [&str; 12] = [
     "xtask/src/",
     "xtask/libraries/build/src/",
     "xtask/libraries/command_line/src/",
@@ -41,6 +41,7 @@ const COMMAND: [&str; 11] = [
     "xtask/launcher/src/old_rust.rs",
     "harness/engine/report/src/",
     "harness/support/intake/src/",
+    "harness/support/scan/src/",
 ];
 
 /// A file that arrived more than this long after it was written was not written here. Editors write, and then set

@@ -12,7 +12,7 @@ use system::settings::with_toml_line_ends;
 
 use crate::lesson_picture::Picture;
 use crate::lesson_view::View;
-use crate::scan::is_snake_case;
+use scan::is_snake_case;
 
 pub mod script;
 

@@ -45,7 +45,6 @@ pub mod route;
 #[doc(hidden)]
 pub mod samples;
 pub mod saves;
-pub mod scan;
 pub mod solved_puzzles;
 pub mod source;
 pub mod specimen;

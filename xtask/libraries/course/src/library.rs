@@ -12,7 +12,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("kits", &["certificates", "shared_log", "simulation", "store"]),
     ("runners", &["guest", "real", "web"]),
     ("sandbox", &["jail", "judge", "worker"]),
-    ("support", &["allocator", "fsync", "intake", "prints", "seeded_std", "testkit", "unify"]),
+    ("support", &["allocator", "fsync", "intake", "prints", "scan", "seeded_std", "testkit", "unify"]),
 ];
 
 /// The folder of a library or a chapter, from the root and with a final `/`.

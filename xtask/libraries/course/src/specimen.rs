@@ -8,9 +8,9 @@ use report::play::Move;
 use serde::Deserialize;
 use system::Failure;
 
-use crate::scan::is_snake_case;
 use crate::source::Source;
 use crate::{Chapter, Context, Exercise, checkout, exercise_dir, layers, lookup};
+use scan::is_snake_case;
 
 /// Where the specimens of an exercise are: `mutants.toml`, `mutants/`, `variants/`, `stages/` and `null.rs`.
 pub fn folder(root: &Path, chapter: &str, exercise: &str) -> PathBuf {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use report::{CheckResult, CheckStatus, Note, NoteKind};
 
-use crate::scan::{is_word, tokens};
+use scan::{is_word, tokens};
 
 /// At most this many functions are named; a learner who lacks more can look at the file.
 const NAMED: usize = 12;

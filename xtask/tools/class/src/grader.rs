@@ -14,7 +14,7 @@ use std::time::Duration;
 use std::{fs, io};
 
 use course::target::Wanted;
-use course::{Chapter, Context, Exercise, scan, stub};
+use course::{Chapter, Context, Exercise, stub};
 use jail::{Jailer, Reaper};
 use report::coverage::HAND_WRITTEN_HASH;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};

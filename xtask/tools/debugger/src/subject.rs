@@ -15,7 +15,7 @@ use course::route::Route;
 use course::source::{Source, Unit};
 use course::syllabus::Followed;
 use course::target::{self, Wanted};
-use course::{Context, paths, scan, stories, submission};
+use course::{Context, paths, stories, submission};
 use report::CheckResult;
 use supervise::grade::{self, Request};
 use system::Failure;

@@ -1,8 +1,8 @@
 //! Runs the learner's code in processes of its own, as `grade` does, but without a jail and on every system.
 //!
 //! A check normally has all nodes of all its runs in one process. They would share a `static`, and it would survive their
-//! crashes. So `cargo xtask` builds code with a `static` that changes into a program that is the judge, and that starts
-//! itself again for each [worker](runtime::remote).
+//! crashes. So for code with a `static` that changes, the grading program is only the judge, and starts itself again for
+//! each [worker](runtime::remote).
 //!
 //! A worker reads orders from its standard input. Its standard output has both its prints and its answers: an answer
 //! follows [`MARK`] and its length.
@@ -13,7 +13,6 @@ mod worker;
 use std::process::ExitCode;
 
 use exercise::{Exercise, Named};
-use runtime::remote;
 use runtime::serve::Service;
 
 /// In a worker, this variable names the exercise that it serves.
@@ -31,9 +30,7 @@ pub fn isolate(name: &'static str, judged: fn() -> Exercise, serve: fn() -> Box<
     if std::env::var_os(EXERCISE_ENV).is_some() {
         worker::serve_and_exit(serve);
     }
-    if !remote::is_remote() {
-        remote::set_worker_pool(Box::new(pool::Pool::new(name)));
-    }
+    pool::serve(name);
     judged()
 }
 

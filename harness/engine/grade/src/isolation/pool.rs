@@ -7,13 +7,23 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use runtime::memory;
 use runtime::panics::WorkerGone;
-use runtime::remote::{Line, MAX_PRINTED_BYTES, WorkerPool, explain_exit};
+use runtime::remote::{self, Line, MAX_PRINTED_BYTES, WorkerPool, explain_exit};
 
 use super::{EXERCISE_ENV, MARK, MEMORY_ENV};
 
+/// The exercise that new workers serve.
+static EXERCISE: Mutex<&str> = Mutex::new("");
+
+/// From now on, runs the learner's code in workers that serve this exercise.
+pub(super) fn serve(exercise: &'static str) {
+    *EXERCISE.lock().unwrap_or_else(PoisonError::into_inner) = exercise;
+    if !remote::is_remote() {
+        remote::set_worker_pool(Box::new(Pool { memory_mib: memory::current_limit_mib(), shared: Shared::default() }));
+    }
+}
+
 /// Starts this program as a worker.
-pub(super) struct Pool {
-    exercise: &'static str,
+struct Pool {
     memory_mib: u64,
     shared: Shared,
 }
@@ -34,17 +44,12 @@ impl Shared {
     }
 }
 
-impl Pool {
-    pub fn new(exercise: &'static str) -> Self {
-        Pool { exercise, memory_mib: memory::current_limit_mib(), shared: Shared::default() }
-    }
-}
-
 impl WorkerPool for Pool {
     fn spawn(&mut self, keeps_prints: bool) -> io::Result<Line> {
         let (output, writer) = io::pipe()?;
         let mut command = Command::new(std::env::current_exe()?);
-        command.env(EXERCISE_ENV, self.exercise).env(MEMORY_ENV, self.memory_mib.to_string());
+        let exercise = *EXERCISE.lock().unwrap_or_else(PoisonError::into_inner);
+        command.env(EXERCISE_ENV, exercise).env(MEMORY_ENV, self.memory_mib.to_string());
         let mut child = command.stdin(Stdio::piped()).stderr(writer.try_clone()?).stdout(writer).spawn()?;
         let orders = child.stdin.take().expect("it is a pipe");
         let id = child.id();

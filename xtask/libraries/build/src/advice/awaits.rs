@@ -1,6 +1,6 @@
 //! An `.await` that is missing, or in the wrong place.
 
-use course::scan::{begins_with, item_length};
+use scan::{begins_with, item_length};
 
 use super::Mistake;
 use super::message::Message;

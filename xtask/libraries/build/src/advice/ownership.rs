@@ -1,6 +1,6 @@
 //! A task that borrows, a value that a loop moves, and a guard that lives across an `.await`.
 
-use course::scan::{self, Token, begins_with};
+use scan::{Token, begins_with};
 
 use super::awaits::{is_future, is_sleep};
 use super::message::Message;

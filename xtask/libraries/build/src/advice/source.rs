@@ -1,6 +1,6 @@
 //! The file that rustc's messages are about.
 
-use course::scan::{self, Token};
+use scan::Token;
 
 use super::contains;
 use super::message::Location;

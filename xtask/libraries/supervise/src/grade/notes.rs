@@ -2,7 +2,6 @@
 
 use std::cell::LazyCell;
 
-use course::scan;
 use report::verdict::not_deterministic;
 use report::{CheckResult, Reason};
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use course::source::Unit;
 use course::target::{Part, Wanted};
-use course::{Context, layers, scan, stories, stub, submission};
+use course::{Context, layers, stories, stub, submission};
 
 use super::request::Request;
 

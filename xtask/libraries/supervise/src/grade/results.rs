@@ -7,7 +7,7 @@ use build::advice;
 use course::progress::files_of;
 use course::source::Unit;
 use course::target::{Part, Wanted};
-use course::{Check, Context, Staged, scan, unwritten};
+use course::{Check, Context, Staged, unwritten};
 use report::{
     ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Note, Points, StageResult, Summary,
 };

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use course::{Exercise, scan};
+use course::Exercise;
 use report::CheckResult;
 
 use crate::{Outcome, Waiter};

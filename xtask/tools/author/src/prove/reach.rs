@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use build::guest::Guest;
-use course::scan::{Token, tokens};
 use course::{Context, checkout};
+use scan::{Token, tokens};
 use system::{Failure, files};
 
 use super::specimen::Specimen;

@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use build::guest::Guest;
+use course::Context;
 use course::specimen::variant_in;
 use course::version::{self, Version};
-use course::{Context, scan};
 use system::git::Git;
 use system::meter::Meter;
 use system::{Failure, files};

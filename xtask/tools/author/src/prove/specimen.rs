@@ -5,11 +5,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use build::guest::Guest;
-use course::scan::is_snake_case;
 use course::source::Source;
 pub use course::specimen::{Edit, Mutant, code, edit, edited, folder, mutants};
 use course::specimen::{joined_variant, read, text_of, variant};
 use course::{Chapter, Context, Exercise, checkout, exercise_dir, layers, stub};
+use scan::is_snake_case;
 use supervise::Outcome;
 use system::{Failure, files};
 

@@ -14,7 +14,7 @@ use std::ops::Range;
 
 use build::guest::Guest;
 use course::Context;
-use course::scan::{is_word, tokens};
+use scan::{is_word, tokens};
 use system::{Failure, files};
 
 use super::specimen::{Kind, Specimen};

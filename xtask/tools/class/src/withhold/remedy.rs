@@ -58,7 +58,9 @@ impl Remedy {
                 format!("# Give {exercise} its earlier points, or 0.\n{}", overrides::template(name, exercise, 0.0))
             }
             Remedy::KeepOverride(exercise) => {
-                format!("# Delete the override of {exercise}. To apply it to the new code, change its points or its reason.")
+                format!(
+                    "# Delete the override of {exercise}. To apply it to the new code, change its points or its reason."
+                )
             }
             Remedy::ReplaceGrade => format!(
                 "[[decision]]\nstudent = {student}\nreplace_grade = true  # or `counts = false`, to keep Moodle's grade"

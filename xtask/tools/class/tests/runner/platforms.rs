@@ -226,7 +226,10 @@ fn packaging() {
         ("class/raft.rs", RIGHT),
     ]);
     classroom.write("homework-3.toml", format!("{HOMEWORK}[[exercise]]\nid = \"paxos\"\npoints = 10\n"));
-    classroom.write("results/overrides.toml", "[[override]]\nstudent = 'cid'\nexercise = 'paxos'\npoints = 0\nreason = 'Never sent again.'");
+    classroom.write(
+        "results/overrides.toml",
+        "[[override]]\nstudent = 'cid'\nexercise = 'paxos'\npoints = 0\nreason = 'Never sent again.'",
+    );
     let ran = run(&classroom, "class --assignment homework-3.toml --csv scores.csv --html pages");
     let taken = "raft_final.rs is graded as raft.rs.";
     let torn = "be read, and seems to be damaged";

@@ -54,13 +54,9 @@ fn late_upload() {
     hand_in(&classroom, &["Eli"], "vector_clock", 22);
     let (score, said) = hand_in(&classroom, &["Eli"], "vector_clock", 22);
     assert_eq!(score, None, "the doubt outlives the run that has raised it");
-    says(
-        &said,
-        &["of Eli is replaced: 10 of 30 points before, no score yet.", "It lacks lamport_clock", "points = 0"],
-    );
-    let given = |points| {
-        format!("[[override]]\nstudent = \"Eli\"\nexercise = \"lamport_clock\"\npoints = {points}\nreason = ")
-    };
+    says(&said, &["of Eli is replaced: 10 of 30 points before, no score yet.", "It lacks lamport_clock", "points = 0"]);
+    let given =
+        |points| format!("[[override]]\nstudent = \"Eli\"\nexercise = \"lamport_clock\"\npoints = {points}\nreason = ");
     says(&said, &[&given(10), &given(0)]);
     decide(&classroom, "[[decision]]\nstudent = 'Eli'\ncounts = true");
     assert_eq!(hand_in(&classroom, &["Eli"], "vector_clock", 22).0, None, "that decides nothing about points");

@@ -1,4 +1,4 @@
-//! Calls that reach around the simulated world.
+//! Reads a learner's source, above all for calls that reach around the simulated world.
 //!
 //! Time, threads and randomness inside a check belong to the course; code that takes them from the machine instead may
 //! pass today and fail tomorrow. A scan of the text finds the usual ones and says what to use. It changes no verdict:
@@ -399,7 +399,7 @@ mod tests {
             let notes = notes(&format!("{header} {{ {calls} }}"));
             assert_eq!(notes.len(), RULES.len());
             for note in notes {
-                assert!(system::wrap::paragraphs(&format!("note: {note}"), "  ", 80).lines().count() <= 3, "{note}");
+                assert!(textwrap::wrap(&format!("note: {note}"), 78).len() <= 3, "{note}");
             }
         }
     }

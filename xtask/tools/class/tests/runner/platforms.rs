@@ -237,7 +237,7 @@ fn packaging() {
     says(&ran.stderr, &[taken, torn, no_text]);
     says(&ran.stdout, &["ben is not graded: The archive"]);
     let rows =
-        [&format!("ann,40,50,isolated,0,40,{taken}"), "ben,,,not_graded,,,", "cid,40,50,isolated,,40,", torn, no_text];
+        [&format!("ann,40,50,isolated,0,40,{taken}"), "ben,,,not_graded,,,", "cid,40,50,isolated,0,40,", torn, no_text];
     says(&read(&classroom, "scores.csv"), &rows);
     says(&read(&classroom, "pages/index.html"), &[torn]);
     says(&read(&classroom, "pages/students/ann.html"), &[taken]);

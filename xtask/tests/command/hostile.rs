@@ -4,6 +4,7 @@
 //! overloaded can meet it.
 
 use report::{CheckResult, CheckStatus, ExerciseStatus};
+use testkit::Scratch;
 
 use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION};
 
@@ -45,18 +46,25 @@ fn an_endless_loop() {
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn slow_calls_are_no_hang() {
-    let dawdle = "{ static CALLS: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
-        if CALLS.fetch_add(1, std::sync::atomic::Ordering::Relaxed) < 3 {
-            std::thread::sleep(std::time::Duration::from_millis(1_200));
-        }";
     for (chapter, id, function) in
         [("ch02-time-and-clocks", "lamport_clock", "fn boot("), ("ch08-partitioning", "consistent_hashing", "fn join(")]
     {
+        // A `static` would give each node its own count.
+        let calls = Scratch::new("calls");
+        let dawdle = format!(
+            "{{ let calls = std::path::Path::new({:?});
+            if !calls.join(\"3\").exists() && (1..=3).any(|call| std::fs::create_dir(calls.join(call.to_string())).is_ok()) {{
+                std::thread::sleep(std::time::Duration::from_millis(1_200));
+            }}",
+            calls.0
+        );
         let checkout = Checkout::fresh();
         let solution = checkout.read(&format!("solutions/{chapter}/src/{id}.rs"));
         let (before, rest) = solution.split_at(solution.find(function).expect("the contract demands this function"));
-        checkout.write(&format!("exercises/{chapter}/src/{id}.rs"), before.to_owned() + &rest.replacen('{', dawdle, 1));
+        checkout
+            .write(&format!("exercises/{chapter}/src/{id}.rs"), before.to_owned() + &rest.replacen('{', &dawdle, 1));
         checkout.run(&["check", id]).exits(0);
+        assert!(calls.path("3").exists());
     }
 }
 

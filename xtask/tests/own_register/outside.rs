@@ -35,9 +35,13 @@ fn documented_manifest(page: &str) -> String {
 /// The documented manifest with paths in place of the git repository, which lacks what is not committed.
 fn manifest(context: &Context, page: &str) -> String {
     let mut manifest = documented_manifest(page);
-    for (name, folder) in [("simulation", "harness/kits/simulation"), ("prints", "harness/support/prints")] {
-        let by_path = format!("{name} = {{ path = {:?} }}", context.root.join(folder));
-        manifest = manifest.replace(&format!("{name} = {{ git = \"URL\" }}"), &by_path);
+    for (entry, folder) in [
+        ("simulation = {", "harness/kits/simulation"),
+        ("prints = {", "harness/support/prints"),
+        ("package = \"seeded_std\",", "harness/support/seeded_std"),
+    ] {
+        let by_path = format!("{entry} path = {:?}", context.root.join(folder));
+        manifest = manifest.replace(&format!("{entry} git = \"URL\""), &by_path);
     }
     format!("[package]\nname = \"tickets\"\nedition = \"2024\"\n\n[workspace]\n\n{manifest}")
 }

@@ -68,11 +68,11 @@ pub fn main(exercises: Vec<Named>) -> ExitCode {
 
 /// Like [`main`]. A test of code with a `static` that changes takes its exercise from the [`isolated`](isolation) ones.
 pub fn main_with_isolation(exercises: Vec<Named>, isolated: &[Named]) -> ExitCode {
-    if let Some(status) = isolation::work_if_asked(isolated) {
-        return status;
-    }
     if std::env::var_os(NONCE_ENV).is_some() {
         return supervised(exercises);
+    }
+    if let Some(status) = isolation::work_if_asked(isolated) {
+        return status;
     }
     panics::watch_all_threads();
     match figure_asked_for() {

@@ -81,13 +81,12 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
         assert_eq!(check(&checkout, args).status, ExerciseStatus::Passed);
     }
 
-    let cargo_test = |names: &[&str]| {
-        let args = ["test", "-p", "ch03-exercises", "--test", "grade", "--", "--exact"];
-        Ran::of(&mut checkout.program(env!("CARGO"), &[&args, names].concat()))
+    let cargo_test = || {
+        let args = "test -p ch03-exercises --test grade -- a_crash_ --skip clock".split(' ');
+        Ran::of(&mut checkout.program(env!("CARGO"), &Vec::from_iter(args)))
     };
     write_solution(&checkout, GOSSIP, &[]);
-    let names = ["unique_ids::a_crash_breaks_no_promise", "gossip_broadcast::every_value_reaches_every_node"];
-    cargo_test(&names).exits(0).says("2 passed");
+    cargo_test().exits(0).says("2 passed");
 
     // In one process, this counter would survive a crash.
     write_solution(&checkout, UNIQUE_IDS, &COUNTED_IN_A_STATIC);
@@ -96,7 +95,7 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
     let forgetful = result.checks.remove(0);
     assert_eq!(forgetful.status, CheckStatus::Violated);
     checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("handed out id");
-    cargo_test(&names).exits(101).says("handed out id").says("1 passed; 1 failed");
+    cargo_test().exits(101).says("handed out id").says("1 passed; 1 failed");
 }
 
 #[test]

@@ -300,7 +300,7 @@ impl Guest {
                 (file.display().to_string(), made)
             }
         };
-        format!("{name}\t{}\t{log}\t{made}\t{}\n", file.display(), names.join(","))
+        format!("{name}\t{}\t{log}\t({made}).with_titles({chapter}::TITLES)\t{}\n", file.display(), names.join(","))
     }
 }
 

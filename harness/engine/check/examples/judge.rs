@@ -139,8 +139,10 @@ fn isolation<K: Clone + Eq + Hash, E: Clone + Eq + Hash>(
     match () {
         () if found.is_empty() => "strict-serializable",
         () if keeps(Isolation::Serializable) => "serializable",
-        () if transactions::shows_snapshot_isolation(history) == Ok(true) => "snapshot-isolation",
-        () if keeps(Isolation::Snapshot) => "undecided",
+        () if keeps(Isolation::Snapshot) => match transactions::shows_snapshot_isolation(history) {
+            Ok(true) => "snapshot-isolation",
+            _ => "undecided",
+        },
         () if keeps(Isolation::ReadCommitted) => "read-committed",
         () => "less",
     }

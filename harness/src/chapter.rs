@@ -74,8 +74,8 @@ macro_rules! chapter {
             };)*
             ($d package:ident) => {
                 fn main() -> ::std::process::ExitCode {
-                    // `cargo xtask` sets these variables when it compiles. The branch that a constant does not take is not
-                    // compiled.
+                    // `cargo xtask` sets the two `FAULTLINES_` variables when it compiles. The branch that a constant does
+                    // not take is not compiled.
                     let main: fn(_) -> _ = const {
                         if option_env!("FAULTLINES_TEXT").is_some() {
                             $crate::grade::supervised

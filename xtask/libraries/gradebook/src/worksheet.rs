@@ -163,7 +163,7 @@ impl Worksheet {
     ///
     /// Moodle skips a row that has changed since that time. So the time of the file protects the grades and comments that
     /// were typed into Moodle after the download. Moodle reads the cell with PHP's `strtotime`. That takes `-` and most
-    /// languages for 1970, and RFC 3339 alike in every time zone.
+    /// languages for 1970, and RFC 3339 alike in every time zone. If the file has no time, the cell stays as Moodle wrote it.
     fn stamp(&self, now: SystemTime, notes: &mut Vec<String>) -> Option<(usize, String)> {
         let Some(column) = self.modified_column() else {
             notes

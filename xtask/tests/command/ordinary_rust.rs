@@ -38,6 +38,11 @@ fn check(checkout: &Checkout, args: &[&str]) -> ExerciseResult {
     summary.chapters.remove(0).exercises.remove(0)
 }
 
+fn plain_cargo_test(checkout: &Checkout, filter: &[&str]) -> Ran {
+    let args = ["test", "-p", "ch03-exercises", "--test", "grade", "--"];
+    Ran::of(&mut checkout.program(env!("CARGO"), &[&args, filter].concat()))
+}
+
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn hash_tables_pass_in_async_code_and_in_nodes_without_a_note() {
@@ -81,10 +86,7 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
         assert_eq!(check(&checkout, args).status, ExerciseStatus::Passed);
     }
 
-    let cargo_test = || {
-        let args = "test -p ch03-exercises --test grade -- a_crash_ --skip clock".split(' ');
-        Ran::of(&mut checkout.program(env!("CARGO"), &Vec::from_iter(args)))
-    };
+    let cargo_test = || plain_cargo_test(&checkout, &["a_crash_", "--skip", "clock"]);
     write_solution(&checkout, GOSSIP, &[]);
     cargo_test().exits(0).says("2 passed");
 
@@ -95,6 +97,12 @@ fn each_node_and_each_boot_has_a_static_of_its_own() {
     let forgetful = result.checks.remove(0);
     assert_eq!(forgetful.status, CheckStatus::Violated);
     checkout.run(&["replay", &forgetful.replay.unwrap()]).exits(1).says("handed out id");
+
+    // Each of two exercises with a static gets workers that serve it.
+    let boots_once = "static BOOTED: std::sync::Mutex<bool> = std::sync::Mutex::new(false);
+        assert!(!std::mem::replace(&mut *BOOTED.lock().unwrap(), true));
+        let values = context.disk()";
+    write_solution(&checkout, GOSSIP, &[("let values = context.disk()", boots_once)]);
     cargo_test().exits(101).says("handed out id").says("1 passed; 1 failed");
 }
 
@@ -118,6 +126,28 @@ fn a_search_sees_past_a_hand_written_hash_and_does_not_claim_every_run() {
         |text: &str| Vec::from_iter(text.split(" states").next().unwrap().rsplit('(').next().map(String::from));
     assert!(derived.contains("every run") && !by_hand.contains("every run"), "{derived}\n{by_hand}");
     assert_eq!(states(&by_hand), states(&derived));
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn plain_cargo_test_compares_the_texts_of_states_only_if_their_hash_is_hand_written() {
+    let checkout = Checkout::fresh();
+    let compares_texts = |hash: &str| {
+        let node = format!(
+            "impl std::fmt::Debug for Node {{
+                fn fmt(&self, out: &mut std::fmt::Formatter) -> std::fmt::Result {{
+                    println!(\"as text\");
+                    (&self.values, &self.near, &self.far, self.comparisons).fmt(out)
+                }}
+            }}
+            {hash} #[derive(Clone)] pub struct Node {{"
+        );
+        write_solution(&checkout, GOSSIP, &[("#[derive(Clone, Debug, Hash)]\npub struct Node {", &node)]);
+        let ran = plain_cargo_test(&checkout, &["gossip_broadcast::a_value_is_delivered_once", "--nocapture"]);
+        ran.exits(0).says("1 passed").stdout.contains("as text")
+    };
+    assert!(!compares_texts("#[derive(Hash)]"));
+    assert!(compares_texts("impl std::hash::Hash for Node { fn hash<H: std::hash::Hasher>(&self, _: &mut H) {} }"));
 }
 
 #[test]

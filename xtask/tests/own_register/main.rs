@@ -13,7 +13,7 @@ use crate::program::Program;
 const CHECKS_OF_PROGRESS: [&str; 2] = ["a_majority_is_enough", "the_number_of_messages_stays"];
 
 /// The mutants of other checks that do only that.
-const MUTANTS_OF_PROGRESS: [&str; 8] = [
+const MUTANTS_OF_PROGRESS: [&str; 9] = [
     "one_request_at_a_time",
     "floods_late_in_a_busy_run",
     "every_request_winds_the_timer",
@@ -22,6 +22,7 @@ const MUTANTS_OF_PROGRESS: [&str; 8] = [
     "silent_peers_are_given_up",
     "retries_outlive_the_request",
     "room_for_208_requests",
+    "lazy_retries_a_few_at_a_time",
 ];
 
 /// The unsafe mutants that pass. They may be at most one in ten.

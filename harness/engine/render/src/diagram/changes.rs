@@ -3,7 +3,7 @@
 use report::debug_text::{DebugStruct, collection, is_name_char, key_and_value, name_and_value};
 
 use super::lane_names::is_node_name;
-use super::values::{with_items, with_short_escapes, without_field_names};
+use super::values::{counted, with_items, with_short_escapes, without_field_names};
 use crate::canvas::clipped;
 
 /// The collections in a value of more characters than this are shortened.
@@ -89,9 +89,8 @@ pub(super) fn is_cut(text: &str) -> bool {
 /// Items with commas between them. Equal ones that follow each other are counted, and a long list loses its middle.
 pub(super) fn listed(items: impl IntoIterator<Item = String>) -> String {
     let items = Vec::from_iter(items);
-    let counted =
-        |same: &[String]| if same.len() > 1 { format!("{} ×{}", same[0], same.len()) } else { same[0].clone() };
-    let mut items: Vec<String> = items.chunk_by(|one, next| one == next).map(counted).collect();
+    let once = |same: &[String]| if same.len() > 1 { format!("{} ×{}", same[0], same.len()) } else { same[0].clone() };
+    let mut items: Vec<String> = items.chunk_by(|one, next| one == next).map(once).collect();
     if items.len() > MAX_ITEMS {
         items.splice(MAX_ITEMS / 2..items.len() - MAX_ITEMS / 2, ["…".to_owned()]);
     }
@@ -173,7 +172,10 @@ fn wrapped(text: &str) -> Option<(&str, &str)> {
 }
 
 fn is_short(before: &str, after: &str) -> bool {
-    [before, after].iter().all(|value| shown(value).chars().count() <= MAX_WHOLE_CHARS)
+    // It takes milliseconds to shorten a large value, and its beginning most often shows that it is too long. The
+    // beginning gets more room, because its numbers are whole and the item at the cut is not counted with its equals.
+    let may_be_short = |value| counted(&clipped(value, MAX_VALUE_CHARS)).chars().count() <= 3 * MAX_WHOLE_CHARS;
+    [before, after].into_iter().all(|value| may_be_short(value) && shown(value).chars().count() <= MAX_WHOLE_CHARS)
 }
 
 fn of_collection(path: &str, before: &str, after: &str) -> Option<Vec<String>> {

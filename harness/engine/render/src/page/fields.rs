@@ -1,6 +1,10 @@
 //! The state of a node as a list of fields, so that a page need not parse `Debug` text.
 
+use std::collections::BTreeMap;
+
 use report::debug_text::{DebugStruct, collection, key_and_value, name_and_value};
+
+use super::track::line;
 
 /// A collection of structs is taken apart if it has at most this many items, or one for each node.
 const MAX_ITEMS: usize = 6;
@@ -12,44 +16,42 @@ const MAX_DEPTH: usize = 4;
 /// of a struct is its name, and its own fields follow it.
 pub(super) struct Fields {
     nodes: usize,
-    /// The top-level fields of the last state, each with its lines. Most steps change few of them.
-    known: Vec<(String, String)>,
+    /// For each path that was taken apart, its last value and the lines of that. Most steps change few of them.
+    known: BTreeMap<String, (String, String)>,
 }
 
 impl Fields {
     pub fn new(nodes: usize) -> Self {
-        Fields { nodes, known: Vec::new() }
+        Fields { nodes, known: BTreeMap::new() }
     }
 
     /// The lines of the next state.
     pub fn lines(&mut self, state: &str) -> String {
-        let mut earlier = std::mem::take(&mut self.known).into_iter();
         let parsed = DebugStruct::parse(state).filter(|parsed| !parsed.name.contains('('));
         let fields = parsed.map_or_else(|| Vec::from_iter(state.get(..1).map(|_| state)), |parsed| parsed.fields);
+        let mut out = String::new();
         for field in fields {
-            let known = earlier.next().filter(|(text, _)| text == field).unwrap_or_else(|| {
-                let (path, value) = name_and_value(field).unwrap_or(("self", field));
-                let mut lines = String::new();
-                self.write(&mut lines, path, value, 1);
-                (field.to_owned(), lines)
-            });
-            self.known.push(known);
+            let (path, value) = name_and_value(field).unwrap_or(("self", field));
+            self.write(&mut out, path, value, 1);
         }
-        self.known.iter().map(|(_, lines)| lines.as_str()).collect()
+        out
     }
 
-    fn write(&self, out: &mut String, path: &str, value: &str, depth: usize) {
-        let mut line = |kind: &str, text: &str| {
-            let [path, text] = [path, text].map(|it| it.replace(['\t', '\n'], " "));
-            *out += &format!("{kind}\t{path}\t{text}\n");
+    fn write(&mut self, out: &mut String, path: &str, value: &str, depth: usize) {
+        if let Some((_, lines)) = self.known.get(path).filter(|(last, _)| last == value) {
+            return out.push_str(lines);
+        }
+        let Some((name, parts)) = self.parts(value).filter(|_| depth < MAX_DEPTH) else {
+            return line(out, ["value", path, value]);
         };
-        let Some((name, parts)) = self.parts(value).filter(|_| depth < MAX_DEPTH) else { return line("value", value) };
+        let start = out.len();
         if !name.is_empty() {
-            line("struct", &name);
+            line(out, ["struct", path, &name]);
         }
         for (key, part) in parts {
             self.write(out, &format!("{path}{key}"), part, depth + 1);
         }
+        self.known.insert(path.to_owned(), (value.to_owned(), out[start..].to_owned()));
     }
 
     /// The name of a struct and its fields, or the items of a short collection of structs. Each part has its key as a

@@ -13,7 +13,7 @@ use sim::running::HandlerKind;
 use sim::{EventId, Kind, Lane, Life, Trace};
 
 use super::fields::Fields;
-use super::track::Track;
+use super::track::{Track, line};
 use crate::disks::{self, DiskTracker};
 use crate::explain::{plural, thousands, type_name};
 use crate::run::numbered;
@@ -225,15 +225,4 @@ fn lines_within<'a>(
         }
     }
     Some(out)
-}
-
-fn line(out: &mut String, fields: [&str; 3]) {
-    for (field, end) in fields.into_iter().zip(['\t', '\t', '\n']) {
-        if field.contains('\t') || field.contains('\n') {
-            out.push_str(&field.replace(['\t', '\n'], " "));
-        } else {
-            out.push_str(field);
-        }
-        out.push(end);
-    }
 }

@@ -37,3 +37,4 @@ mod timers;
 
 pub use diagram::{View, diagram};
 pub use page::page;
+pub use run::has_large_states;

@@ -1,10 +1,26 @@
 //! A trace with its references resolved: which message an event is about, and what happens in words.
 
+use std::ops::Range;
+
+use sim::inspect::{Change, Changed, Memory};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Trace};
 
 /// No drawing shows more of one text than this many bytes. The simulator cuts the labels of nodes long before.
 pub(crate) const MAX_TEXT_BYTES: usize = 2_000;
+
+/// No drawing reads more of the nodes' states than this many bytes. It takes up to a second for each million.
+const MAX_STATE_BYTES: usize = 4_000_000;
+
+/// Whether the states that were recorded at these events are too large for one drawing.
+pub fn has_large_states(trace: &Trace, events: Range<u32>) -> bool {
+    let bytes = |change: &Change| match &change.what {
+        Changed::Memory(Memory::Whole(text) | Memory::Cut(text)) => text.len(),
+        _ => 0,
+    };
+    let is_within = |change: &&Change| change.after.is_some_and(|after| events.contains(&after.0));
+    trace.inspection.changes.iter().filter(is_within).map(bytes).sum::<usize>() > MAX_STATE_BYTES
+}
 
 /// The sending of a message.
 #[derive(Clone, Copy)]

@@ -20,12 +20,17 @@ use crate::titles::Titles;
 /// [brief](Violation::with_brief_diagram) one has no more than that.
 const MIN_ROWS: usize = 8;
 
-/// The replay of a run with more events than this is a timeline, because comparing all its states would take long.
+/// The replay of a run with more events than this is a timeline.
 const MAX_REPLAYED_EVENTS: u32 = 6_000;
+
+/// Whether a replay has time to compare all states of a run.
+fn can_compare_all_states(trace: &Trace) -> bool {
+    trace.len() <= MAX_REPLAYED_EVENTS && !render::has_large_states(trace, 0..trace.len())
+}
 
 /// The replay of a run that keeps its promise.
 pub fn passing_run(trace: &Trace, width: usize) -> Text {
-    if trace.is_inspected() && trace.len() <= MAX_REPLAYED_EVENTS {
+    if trace.is_inspected() && can_compare_all_states(trace) {
         TimedSteps::of(trace, None).whole(width)
     } else {
         render::diagram::whole_diagram(trace, width, None)
@@ -85,7 +90,7 @@ impl<'a> Subject<'a> {
 
     /// The whole run, for a replay.
     pub fn whole(&self, width: Option<usize>) -> Text {
-        match width.filter(|_| self.has_steps() && self.trace.len() <= MAX_REPLAYED_EVENTS) {
+        match width.filter(|_| self.has_steps() && can_compare_all_states(self.trace)) {
             Some(width) => self.steps().whole(width),
             None => {
                 let mut needed = Vec::from_iter(self.needed_in_a_timeline());
@@ -125,5 +130,28 @@ impl<'a> Subject<'a> {
             .into_iter()
             .chain(mentioned.chain(&self.mentions.given).copied())
             .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::inspect::{Change, Changed, Memory};
+    use sim::{Lane, NodeId, Tone};
+
+    use super::*;
+
+    #[test]
+    fn a_replay_compares_all_states_only_if_they_are_small() {
+        let with_states_of = |bytes: usize| {
+            let mut trace = Trace::new(["n1"]);
+            for at_us in 0..1_000 {
+                let after = Some(trace.note(at_us, Lane(0), Tone::Plain, "steps"));
+                let what = Changed::Memory(Memory::Whole("x".repeat(bytes)));
+                trace.inspection.changes.push(Change { after, node: NodeId::new(0), what });
+            }
+            trace
+        };
+        assert!(can_compare_all_states(&with_states_of(1_000)));
+        assert!(!can_compare_all_states(&with_states_of(10_000)));
     }
 }

@@ -6,7 +6,8 @@
 //!
 //! A run is *huge* if it has more than 30,000 events, or very long texts. Its diagrams and its replay show an excerpt:
 //! the first 1,000 events, the 5,000 up to the violation, and those that the story needs. A row says how many are left
-//! out. A page has at most 6,000 events, and bounds its labels and its lists of messages in flight, timers and writes.
+//! out. A page has at most 6,000 events, and fewer if their states are large. It also bounds its labels and its lists
+//! of messages in flight, timers and writes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

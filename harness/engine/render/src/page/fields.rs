@@ -105,7 +105,8 @@ mod tests {
     #[test]
     fn a_later_state_has_the_same_lines_as_if_it_were_the_first() {
         let mut fields = Fields::new(3);
-        fields.lines("N { a: 1, b: 2 }");
-        assert_eq!(fields.lines("N { a: 1, b: 3, c: 4 }"), Fields::new(3).lines("N { a: 1, b: 3, c: 4 }"));
+        fields.lines("N { a: A { x: 1 }, b: [P { y: 1 }, P { y: 2 }] }");
+        let later = "N { a: A { x: 1 }, b: [P { y: 1 }, P { y: 3 }], c: 4 }";
+        assert_eq!(fields.lines(later), Fields::new(3).lines(later));
     }
 }

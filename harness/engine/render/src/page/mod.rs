@@ -93,7 +93,7 @@ pub struct Report {
 /// The HTML of the page, on which the steps of the report are marked. The number of events is halved until the page fits [`MAX_BYTES`].
 pub fn page(story: &Story, report: &Report) -> String {
     let run = Run::of(story, report);
-    let mut max_events = run::MAX_EVENTS;
+    let mut max_events = run.max_events();
     loop {
         let page = frame::page(story, report, !run.is_of_calls(), &run.json(max_events));
         if page.len() <= MAX_BYTES || max_events < 50 {

@@ -17,11 +17,11 @@ use crate::diagram::changes::changes;
 use crate::diagram::excerpt::Excerpt;
 use crate::diagram::lane_names::short_name;
 use crate::diagram::selection::{Selection, down_at_first};
-use crate::run::numbered;
+use crate::run::{has_large_states, numbered};
 use crate::steps::SteppedRun;
 
-/// A page begins with this many events, and is tried with fewer while it is too large.
-pub(super) const MAX_EVENTS: usize = 6_000;
+/// A page has at most this many events.
+const MAX_EVENTS: usize = 6_000;
 
 /// Comparing two large states takes a millisecond. So a check records the changes of only this many steps on each side
 /// of the opening one, and of those in its report. The others get theirs from the debugger.
@@ -107,6 +107,15 @@ impl<'a> Run<'a> {
         self.steps.iter().all(|step| step.cause.kind == DeedKind::Call)
     }
 
+    /// How many events a page begins with. It is tried with fewer while it is too large.
+    pub fn max_events(&self) -> usize {
+        let mut max_events = MAX_EVENTS;
+        while max_events > 1 && has_large_states(self.story.trace, window(self.story, max_events)) {
+            max_events /= 2;
+        }
+        max_events
+    }
+
     /// The steps of a page with at most this many events or calls.
     fn steps_up_to(&self, max_events: usize) -> Vec<&PageStep> {
         if !self.is_of_calls() {
@@ -183,7 +192,7 @@ impl<'a> Run<'a> {
 
     /// The steps with what the probes have recorded in each.
     pub fn recording(&self, is_short: bool) -> Recording {
-        let steps = self.steps_up_to(MAX_EVENTS);
+        let steps = self.steps_up_to(self.max_events());
         let mut recording = Recording::default();
         // Only the debugger compares two runs.
         recording.digest = if sim::trail::is_enabled() { digest(self.story.trace) } else { 0 };

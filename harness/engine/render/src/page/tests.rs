@@ -3,7 +3,7 @@
 use report::UNDECIDED;
 use report::trail::Outcome;
 use serde_json::{Value, json};
-use sim::{Fault, Lane, Life, Tone, inspect};
+use sim::{Fault, Lane, Life, NodeId, Tone, inspect};
 
 use super::track::text_at;
 use super::*;
@@ -248,4 +248,16 @@ fn a_page_that_would_be_too_large_keeps_its_end_and_the_steps_of_the_report() {
     let numbers = column(&run, "/number");
     assert_eq!([&numbers[0], numbers.as_array().unwrap().last().unwrap()], [5, 40_001]);
     assert!(numbers[1].as_u64() > Some(30_000) && run["first_state_at"].as_i64() > Some(0));
+}
+
+#[test]
+fn a_page_of_large_states_has_fewer_events() {
+    let first_state_at = |bytes: usize| {
+        let (mut trace, focus) = long(1_000, "gossip");
+        let what = inspect::Changed::Memory(inspect::Memory::Whole("x".repeat(bytes)));
+        let change = |event| inspect::Change { after: Some(EventId(event)), node: NodeId::new(0), what: what.clone() };
+        trace.inspection.changes = (0..2_000).map(change).collect();
+        run_of(&page(&story(&trace, Some(focus)), &Report::default()))["first_state_at"].clone()
+    };
+    assert_eq!([first_state_at(1_000), first_state_at(10_000)], [-1, 1_625]);
 }

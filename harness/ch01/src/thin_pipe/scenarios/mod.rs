@@ -87,3 +87,44 @@ pub fn borrowed(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Sc
         scenario(draw)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use sim::Seed;
+
+    use super::super::world::content::records;
+    use super::*;
+
+    #[test]
+    fn a_record_that_may_be_given_up_differs_from_all_others() {
+        let scenarios = [
+            streams::impatient,
+            streams::given_up_often,
+            streams::given_up_at_last,
+            sender::anything,
+            sender::jams,
+            sender::trickle_after_a_jam,
+        ];
+        for scenario in scenarios {
+            // Two series have the same length once in a thousand runs.
+            for index in 0..5_000 {
+                let seed = Seed::new(index);
+                let mut entries = scenario(&mut Draw { index, random: seed.stream("schedule") }).entries;
+                let until_ms = entries.iter().find_map(|entry| match entry {
+                    Entry::Impatient { until_ms, .. } => Some(*until_ms),
+                    _ => None,
+                });
+                for entry in &mut entries {
+                    if let Entry::Records { count, .. } = entry {
+                        *count = (*count).min(2);
+                    }
+                }
+                let records = records(seed, &entries);
+                for (at_ms, record) in records.iter().filter(|(at_ms, _)| Some(*at_ms) < until_ms) {
+                    let copies = records.iter().filter(|(_, other)| other == record).count();
+                    assert_eq!(copies, 1, "the record of {at_ms} ms in {entries:?}");
+                }
+            }
+        }
+    }
+}

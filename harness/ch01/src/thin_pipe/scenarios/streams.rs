@@ -3,6 +3,8 @@
 //! The sender packs records into frames, and may hold `window_bytes` of unwritten records. `Under` says which ends are
 //! under test, and `Make` is the content of a record. A caller *gives up* by dropping the future of `send`.
 
+use std::collections::BTreeSet;
+
 use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
@@ -69,12 +71,15 @@ pub fn long_records(draw: &mut Draw) -> Schedule {
 /// the largest size. Finds a `send` that is not cancel safe.
 pub fn impatient(draw: &mut Draw) -> Schedule {
     let until_ms = 5_000;
-    let mut series = || Entry::Records {
-        from_ms: 0,
-        count: 40,
-        every_ms: draw.random.random_range(60..=120),
-        bytes: draw.random.random_range(300..=3_500),
-        make: Make::Noise,
+    let mut lengths = BTreeSet::new();
+    let mut series = || {
+        let every_ms = draw.random.random_range(60..=120);
+        let mut bytes = draw.random.random_range(300..=3_500);
+        // Series of the same length would have the same records, and one that was given up is recognized by its bytes.
+        while !lengths.insert(bytes) {
+            bytes += 1;
+        }
+        Entry::Records { from_ms: 0, count: 40, every_ms, bytes, make: Make::Noise }
     };
     let mut entries = vec![series(), series(), series()];
     let bytes = POLICY.frame_bytes - LENGTH_BYTES;

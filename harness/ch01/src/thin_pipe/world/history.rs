@@ -182,7 +182,8 @@ pub struct LinkWrite {
     pub ended: Option<Moment>,
 }
 
-/// The records that `send` took, with their numbers. A record that was given up counts as taken if it is on the wire.
+/// The records that `send` took, with their numbers. A record that was given up counts as taken if it is on the wire,
+/// so a scenario must make it differ from all others.
 pub fn taken(history: &History) -> impl Iterator<Item = (usize, &Sent)> {
     let on_the_wire = |sent: &Sent| history.wire.records().any(|(_, record)| *record == sent.record);
     let is_taken = move |sent: &Sent| sent.outcome == Some(Ok(())) || sent.given_up && on_the_wire(sent);

@@ -9,7 +9,7 @@
 //! - `peer`: the frame format. `content`: generated records and forged frames.
 //! - `proxy`: the two ends in another process.
 
-mod content;
+pub mod content;
 pub mod history;
 mod link;
 pub mod peer;

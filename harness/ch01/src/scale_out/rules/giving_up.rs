@@ -5,6 +5,7 @@
 
 use explore::{Evidence, Verdict, Violation};
 use render::explain::plural;
+use sim::EventId;
 
 use super::super::contract::{JobError, Task};
 use super::super::world::history::{History, Outcome};
@@ -83,11 +84,17 @@ fn mishandled_poison(
         format!("Err(Poisoned) by {limit_ms} ms, with the reason {:?}", poisoned.reasons[0]),
         describe_outcome(history),
     );
-    let violation = poisoned.event.into_iter().fold(violation, Violation::because);
+    let violation =
+        poisoned.event.into_iter().chain(given_at(history, poisoned.at_ms)).fold(violation, Violation::because);
     match later_executions.first() {
         Some(again) => violation.with_remark_at_ms(again.at_ms, COORDINATOR, format!("task {task} is given out again")),
         None => violation.at(history.ended),
     }
+}
+
+/// The arrival of the first task that was given out at this time.
+fn given_at(history: &History, at_ms: u64) -> Option<EventId> {
+    history.records.executions.iter().find(|it| it.at_ms == at_ms)?.arrival
 }
 
 /// The violation for a job that has ended, or hangs, without detecting a poisoned task.
@@ -158,10 +165,9 @@ pub fn gives_up_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
         policy.give_up_ms
     );
     let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result arrives");
-    let given_then = records.executions.iter().find(|it| it.at_ms == since_ms).and_then(|it| it.arrival);
     let violation = |title| {
         let violation = Violation::of(title, happened, expected, describe_outcome(history));
-        result.into_iter().chain(given_then).fold(violation, Violation::because)
+        result.into_iter().chain(given_at(history, since_ms)).fold(violation, Violation::because)
     };
     Err(match overdue {
         Some(_) => violation(PATIENCE).with_remark_at_ms(latest_ms, COORDINATOR, "the job is still waiting"),

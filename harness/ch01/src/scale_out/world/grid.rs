@@ -234,6 +234,7 @@ impl Grid {
                     let text = format!("the second result of task {task}");
                     let event = self.async_run.note(self.async_run.lane("coordinator"), Tone::Plain, text);
                     state.records.repeated.push(Repeated { task, event });
+                    state.records.last_result = Some(event);
                 }
             }
             Err(WorkerError::Failed { reason }) => {

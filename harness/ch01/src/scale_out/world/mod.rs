@@ -21,7 +21,7 @@ use std::time::Duration;
 use explore::Schedule;
 use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
-use sim::{Seed, Tone, Trace};
+use sim::{Lane, Seed, Tone, Trace};
 
 use self::grid::Grid;
 use self::history::{History, Outcome};
@@ -56,6 +56,14 @@ impl World for Datacenter {
         let trace = Trace::new(["coordinator".to_owned()].into_iter().chain((0..workers).map(worker_name)));
         let limit_ms = limit_ms(&schedule) + quiet_period_ms(&schedule.setup.policy) + 1_000;
         play(seed, limit_ms, trace, |async_run| run_schedule(self.make, seed, schedule, async_run))
+    }
+
+    /// A story always draws the first outage of each kind. This adds every death, and the end of a worker's failures.
+    fn request_of(&self, entry: &Entry) -> Option<(u64, Lane)> {
+        let (Entry::Dies { worker, at_ms, .. } | Entry::Broken { worker, back_ms: Some(at_ms), .. }) = *entry else {
+            return None;
+        };
+        Some((at_ms, Lane(u16::try_from(worker + 1).ok()?)))
     }
 }
 

@@ -100,7 +100,6 @@ fn push(edits: &mut Vec<Edit>, utf16_len: i64) {
     }
 }
 
-/// The text of a track in JSON at an event, found as a page finds it.
 /// Adds an item to a list: a line with tabs between its fields.
 pub(super) fn line(out: &mut String, fields: [&str; 3]) {
     for (field, end) in fields.into_iter().zip(['\t', '\t', '\n']) {
@@ -113,6 +112,7 @@ pub(super) fn line(out: &mut String, fields: [&str; 3]) {
     }
 }
 
+/// The text of a track in JSON at an event, found as a page finds it.
 #[cfg(test)]
 pub(super) fn text_at(track: &serde_json::Value, event: i64) -> String {
     let mut text: Vec<u16> = Vec::new();

@@ -388,11 +388,11 @@ impl<'a, X: Experiment> Case<'a, X> {
                 Some(_) => return None,
                 None => (self.experiment.start_ms(entry), entry.to_string()),
             };
-            Some(GivenStep { start_ms, request: self.experiment.request_of(entry), text })
+            Some(GivenStep { start_ms, event: self.experiment.place_of(entry, &trace), text })
         };
         let mut steps = Vec::from_iter(self.plan.entries.iter().filter_map(step));
         let implied = self.experiment.implied_faults(&self.plan.entries, &trace);
-        steps.extend(implied.into_iter().map(|(at_ms, text)| GivenStep { start_ms: Some(at_ms), request: None, text }));
+        steps.extend(implied.into_iter().map(|(at_ms, text)| GivenStep { start_ms: Some(at_ms), event: None, text }));
         steps.sort_by_key(|step| step.start_ms.unwrap_or(u64::MAX));
         trace.given = steps.iter().filter_map(GivenStep::place).collect();
         let entries = steps.into_iter().map(|step| step.text).collect();
@@ -403,16 +403,16 @@ impl<'a, X: Experiment> Case<'a, X> {
 /// An entry or a fault, as the report of a run lists it.
 struct GivenStep {
     start_ms: Option<u64>,
-    /// The time and the lane of its request, if it makes one.
-    request: Option<(u64, sim::Lane)>,
+    /// The time and the lane of its event, such as a request, if a story has to draw one.
+    event: Option<(u64, sim::Lane)>,
     text: String,
 }
 
 impl GivenStep {
     /// Its time, and its lane if it has one.
     fn place(&self) -> Option<(u64, Option<sim::Lane>)> {
-        let (request_ms, lane) = self.request.unzip();
-        Some((self.start_ms.or(request_ms)?, lane))
+        let (event_ms, lane) = self.event.unzip();
+        Some((self.start_ms.or(event_ms)?, lane))
     }
 }
 

@@ -62,8 +62,8 @@ pub trait Experiment {
         None
     }
 
-    /// When an entry makes a request, in milliseconds, and on which lane. A story draws that event.
-    fn request_of(&self, _entry: &Self::Entry) -> Option<(u64, Lane)> {
+    /// The time, in milliseconds, and the lane of an entry's event in this run, such as its request. A story draws it.
+    fn place_of(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<(u64, Lane)> {
         None
     }
 
@@ -200,6 +200,8 @@ pub struct Violation {
     /// Earlier events that are needed to understand the violation: the answer that this answer contradicts, or the
     /// write that was lost.
     pub because: Box<[EventId]>,
+    /// An earlier time, in milliseconds, that the sentence [mentions](Violation::mentioning_ms).
+    pub mentioned_ms: Option<u64>,
     /// The nodes that the sentence names, so that the story shows them. The first is the one that it blames.
     pub nodes: Box<[NodeId]>,
     /// The clients' operations, drawn as time intervals, if the violation is about them.
@@ -375,6 +377,12 @@ impl Violation {
     pub fn because(mut self, event: EventId) -> Self {
         self.because = self.because.iter().copied().chain([event]).collect();
         self
+    }
+
+    /// Marks an earlier time that the sentence mentions, where the rule does not know its event. The story shows what
+    /// happened then, preferably at one of the violation's [nodes](Violation::about).
+    pub fn mentioning_ms(self, at_ms: u64) -> Self {
+        Violation { mentioned_ms: Some(at_ms), ..self }
     }
 }
 

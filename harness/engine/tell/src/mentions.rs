@@ -32,7 +32,14 @@ impl Mentions {
 /// The events that explain a violation. A request that waits for a paused node points at the event after it, and the
 /// run may end before that.
 pub(super) fn earlier_events(violation: &Violation, trace: &Trace) -> Vec<EventId> {
-    violation.because.iter().copied().filter(|event| event.0 < trace.len()).collect()
+    let mut events = Vec::from_iter(violation.because.iter().copied().filter(|event| event.0 < trace.len()));
+    let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));
+    let named = Vec::from_iter(violation.nodes.iter().copied().map(Lane::from));
+    let then = violation.mentioned_ms.and_then(|at_ms| events_at(at_ms, &named, trace, last)).unwrap_or_default();
+    if !then.iter().any(|event| *event == last || events.contains(event)) {
+        events.extend(then.first());
+    }
+    events
 }
 
 /// The events of a millisecond that a reader would think of. What a named node has told or been asked is preferred to its
@@ -55,4 +62,24 @@ pub fn events_at(at_ms: u64, named: &[Lane], trace: &Trace, last: EventId) -> Op
     let best = then.iter().map(rank).max()?;
     then.retain(|id| rank(id) == best);
     Some(then)
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::{NodeId, Tone};
+
+    use super::*;
+
+    #[test]
+    fn a_mentioned_time_adds_what_a_named_node_did_then_unless_it_is_shown_anyway() {
+        let mut trace = Trace::new(["n1", "n2"]).of_nodes(2);
+        trace.note(7_100, Lane(0), Tone::Plain, "answers 1");
+        let [first, second] = ["answers 2", "answers 3"].map(|text| trace.note(7_200, Lane(1), Tone::Plain, text));
+        let focus = trace.note(9_000, Lane(1), Tone::Bad, "answers 4");
+        let violation = Violation::default().at(focus).about([NodeId::new(1)]);
+        assert_eq!(earlier_events(&violation.clone().mentioning_ms(7), &trace), [first]);
+        assert_eq!(earlier_events(&violation.clone().mentioning_ms(7).because(second), &trace), [second]);
+        assert_eq!(earlier_events(&violation.clone().mentioning_ms(8), &trace), []);
+        assert_eq!(earlier_events(&violation.mentioning_ms(9), &trace), []);
+    }
 }

@@ -59,7 +59,7 @@ impl World for Datacenter {
     }
 
     /// A story always draws the first outage of each kind. This adds every death, and the end of a worker's failures.
-    fn request_of(&self, entry: &Entry) -> Option<(u64, Lane)> {
+    fn place_of(&self, entry: &Entry, _trace: &Trace) -> Option<(u64, Lane)> {
         let (Entry::Dies { worker, at_ms, .. } | Entry::Broken { worker, back_ms: Some(at_ms), .. }) = *entry else {
             return None;
         };

@@ -61,7 +61,7 @@ impl World for ChannelWorld {
         play(seed, limit_ms(&schedule), trace, |async_run| run_schedule(self.make, schedule, async_run))
     }
 
-    fn request_of(&self, entry: &Entry) -> Option<(u64, sim::Lane)> {
+    fn place_of(&self, entry: &Entry, _trace: &Trace) -> Option<(u64, sim::Lane)> {
         match *entry {
             Entry::Says { who, at_ms, .. }
             | Entry::SayTogether { who, at_ms, .. }

@@ -168,14 +168,6 @@ pub fn with_request_at<X: Elected>(violation: Violation, history: &History<X>, a
     request.map(|request| request.event).into_iter().fold(violation, Violation::because)
 }
 
-/// Adds what the blamed node did in this millisecond, if anything is recorded, to a violation that mentions the time.
-pub fn with_fact_at<X: Elected>(violation: Violation, history: &History<X>, at_ms: u64) -> Violation {
-    let mut then = history.since(at_ms).iter().take_while(|observed| observed.at_ms() == at_ms);
-    let event = then.find(|observed| violation.nodes.first() == Some(&observed.node)).map(|observed| observed.event);
-    let earlier = event.filter(|event| violation.focus.is_none_or(|focus| *event < focus));
-    earlier.into_iter().fold(violation, Violation::because)
-}
-
 /// When each node first applied each command, or restored a snapshot that includes it.
 pub fn applied<X: Elected>(history: &History<X>) -> BTreeMap<(NodeId, Command), u64> {
     let mut applied = BTreeMap::new();

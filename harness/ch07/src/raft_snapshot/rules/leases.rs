@@ -17,7 +17,7 @@ use super::super::world::OnTop;
 use super::super::{LEASE, TRUTH};
 use crate::raft::invariants::Invariant;
 use crate::raft::judges::keeps;
-use crate::raft::reigns::{Reign, reigns, with_fact_at};
+use crate::raft::reigns::{Reign, reigns};
 use crate::raft::{Index, Role, Term};
 
 pub const CONFIRMED: &str = "a leader is confirmed";
@@ -124,7 +124,7 @@ fn waits_before_voting(history: &History<OnTop>) -> Verdict {
             );
             let violation = if why == WAS_CONFIRMED { violation.by_fine_print("Waiting to vote") } else { violation };
             let violation = violation.about([node, whom]).at(observed.event).because(cause);
-            return Err(if why == WAS_CONFIRMED { with_fact_at(violation, history, since_ms) } else { violation });
+            return Err(if why == WAS_CONFIRMED { violation.mentioning_ms(since_ms) } else { violation });
         }
         let has_grown = mem::replace(&mut voter.last_index, last_index) < last_index;
         // The contract gives `confirmed_ms` a meaning only at a leader. It is on the node's own clock, so its age is
@@ -208,7 +208,7 @@ fn confirmations_are_true(history: &History<OnTop>, evidence: &mut Evidence, ren
             // The claim may come before or after the election.
             .at(observed.event.max(*event))
             .because(observed.event.min(*event));
-            return Err(with_fact_at(violation.about([node, *other]), history, at_ms));
+            return Err(violation.about([node, *other]).mentioning_ms(at_ms));
         }
     }
     Ok(())

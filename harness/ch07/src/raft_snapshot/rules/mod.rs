@@ -26,7 +26,7 @@ use crate::raft::judges::{
     applied_in_time, catches_up_in_time, check_basics, keeps, recovers, takes_or_names_the_leader,
 };
 use crate::raft::names;
-use crate::raft::reigns::{Change, changes, describe_nodes, describe_nodes_at, highest, lane, reigns, with_fact_at};
+use crate::raft::reigns::{Change, changes, describe_nodes, describe_nodes_at, highest, lane, reigns};
 
 pub const CUT: &str = "a node compacts its log";
 pub const SENT_SNAPSHOT: &str = "a node restores a snapshot that it was sent";
@@ -171,7 +171,7 @@ fn catches_up(history: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 format!("at least index {wanted}, which some node's service had reached at {known_ms} ms"),
                 describe_nodes_at(history, by_ms),
             );
-            let violation = with_fact_at(violation.about([node]), history, back_ms);
+            let violation = violation.about([node]).mentioning_ms(back_ms);
             return Err(cite_narrow_links(history, violation).with_remark_at_ms(by_ms, lane(node), "is still behind"));
         }
     }

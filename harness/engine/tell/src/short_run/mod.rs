@@ -170,7 +170,7 @@ impl ShortRun {
     fn steps(&self) -> Steps<'_> {
         let Breach { trace, violation, panic, terms, other, .. } = &self.breach;
         let mut steps = Steps::of(trace, self.starts(), violation.focus);
-        steps.because = &violation.because;
+        steps.because = crate::mentions::earlier_events(violation, trace);
         steps.breach = other.as_ref().map(|other| other.event);
         steps.max_latency_us = terms.max_latency_us;
         steps.shows_all_writes = terms.weighs_disks;

@@ -83,8 +83,8 @@ impl<X: Workload> Cluster for Clients<X> {
         super::lowering::lowered::<X>(schedule.clone(), number)
     }
 
-    fn request_of(&self, entry: &Entry<X::Ask>) -> Option<(u64, sim::Lane)> {
-        if let Entry::Ask { node, at_ms, .. } = entry { Some((*at_ms, (*node).into())) } else { None }
+    fn place_of(&self, entry: &Entry<X::Ask>, trace: &Trace) -> Option<(u64, sim::Lane)> {
+        super::steps::first_request(entry, trace).map(|(at_ms, node)| (at_ms, node.into()))
     }
 
     fn start_ms(&self, entry: &Entry<X::Ask>) -> Option<u64> {

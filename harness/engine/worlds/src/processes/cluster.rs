@@ -89,8 +89,8 @@ pub trait Cluster: Send + Sync + 'static {
         None
     }
 
-    /// When an entry makes a request, in milliseconds, and on which lane. A story draws that event.
-    fn request_of(&self, _entry: &Self::Entry) -> Option<(u64, Lane)> {
+    /// The time, in milliseconds, and the lane of an entry's event in this run, such as its request. A story draws it.
+    fn place_of(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<(u64, Lane)> {
         None
     }
 
@@ -178,8 +178,8 @@ impl<C: Cluster> world::World for C {
         Cluster::lowered(self, schedule, number)
     }
 
-    fn request_of(&self, entry: &C::Entry) -> Option<(u64, Lane)> {
-        Cluster::request_of(self, entry)
+    fn place_of(&self, entry: &C::Entry, trace: &Trace) -> Option<(u64, Lane)> {
+        Cluster::place_of(self, entry, trace)
     }
 
     fn start_ms(&self, entry: &C::Entry) -> Option<u64> {

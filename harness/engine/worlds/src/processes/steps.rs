@@ -88,6 +88,19 @@ fn aimed_requests<A: fmt::Display>(aimed: &Aimed<A>, act: &Act<String>, trace: &
     Resolved::Fired { at_ms, text: format!("at {at_ms} ms {who} ({nodes}) {act}"), is_ignored: false }
 }
 
+/// When an entry makes its first request, in milliseconds, and to which node. For an aimed entry, only the run can tell.
+pub fn first_request<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Option<(u64, NodeId)> {
+    match entry {
+        Entry::Ask { node, at_ms, .. } => Some((*at_ms, *node)),
+        Entry::Aimed(aimed) => {
+            let source = aimed.source_of_requests();
+            let first = trace.faults.aimed_requests.iter().find(|request| request.source == source)?;
+            Some((first.at_us / 1_000, first.node))
+        }
+        Entry::Fault(_) => None,
+    }
+}
+
 /// When this request and those equal to it were made, if one had to wait for its client.
 fn postponed_ms<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Option<Vec<u64>> {
     let Entry::Ask { node, at_ms, .. } = *entry else { return None };

@@ -227,8 +227,8 @@ impl<W: World> Experiment for PromiseTest<W> {
         self.lowerable.contains(&number.what).then(|| self.world.lowered(schedule, number)).flatten()
     }
 
-    fn request_of(&self, entry: &W::Entry) -> Option<(u64, sim::Lane)> {
-        self.world.request_of(entry)
+    fn place_of(&self, entry: &W::Entry, trace: &Trace) -> Option<(u64, sim::Lane)> {
+        self.world.place_of(entry, trace)
     }
 
     fn start_ms(&self, entry: &W::Entry) -> Option<u64> {

@@ -99,8 +99,8 @@ impl<W: World> World for TriggerWorld<W> {
         Some(with_triggers(lowered?, triggers))
     }
 
-    fn request_of(&self, item: &Self::Entry) -> Option<(u64, sim::Lane)> {
-        if let EntryOrTrigger::Entry(entry) = item { self.world.request_of(entry) } else { None }
+    fn place_of(&self, item: &Self::Entry, trace: &Trace) -> Option<(u64, sim::Lane)> {
+        if let EntryOrTrigger::Entry(entry) = item { self.world.place_of(entry, trace) } else { None }
     }
 
     fn start_ms(&self, item: &Self::Entry) -> Option<u64> {

@@ -61,8 +61,8 @@ pub trait World: Send + Sync + 'static {
         None
     }
 
-    /// When an entry makes a request, in milliseconds, and on which lane. A story draws that event.
-    fn request_of(&self, _entry: &Self::Entry) -> Option<(u64, sim::Lane)> {
+    /// The time, in milliseconds, and the lane of an entry's event in this run, such as its request. A story draws it.
+    fn place_of(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<(u64, sim::Lane)> {
         None
     }
 

@@ -10,7 +10,7 @@ use runtime::async_run::Played;
 use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 use steering::n;
-use worlds::processes::steps::{implied_faults, postponed_requests, resolved};
+use worlds::processes::steps::{first_request, implied_faults, postponed_requests, resolved};
 use worlds::processes::{Act, Aimed, Clients, Cluster, Entry, Fact, History, Loss, TimedFact, Who};
 
 use super::adder::{AFTER_AN_OUTPUT, Adding, BEFORE_ANY_OUTPUT, LIE, POSTPONED, Sum, THRICE, play, run_requests};
@@ -228,6 +228,7 @@ fn a_request_to_the_leader_is_listed_with_its_node_and_its_real_time() {
     let trace = play(entries.clone()).judge(|_, _| Ok(())).trace;
     let text = "at 38 ms the leader (n2) adds 4".to_owned();
     assert_eq!(resolved(&aimed, &trace, |_| None), Some(Resolved::Fired { at_ms: 38, text, is_ignored: false }));
+    assert_eq!(first_request(&aimed, &trace), Some((38, n(2))));
     // After the violation, the request must look to the shrinker as it does in the schedule.
     let trace = play(entries).judge(|_, _| Err(Violation::default().at(sim::EventId(0)))).trace;
     let text = "at 10 ms the leader adds 4".to_owned();

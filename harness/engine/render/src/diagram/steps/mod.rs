@@ -55,7 +55,7 @@ pub struct StepDiagram {
 }
 
 /// An [inspected](sim::inspect) run of [calls](sim::calls), and how to tell it.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Steps<'a> {
     /// The run.
@@ -65,7 +65,7 @@ pub struct Steps<'a> {
     /// The event that is marked.
     pub focus: Option<EventId>,
     /// The earlier events that the verdict speaks of. Their steps say at what time they happen.
-    pub because: &'a [EventId],
+    pub because: Vec<EventId>,
     /// An earlier event that breaks another promise. It is marked with `!`.
     pub breach: Option<EventId>,
     /// A message that is in flight for more microseconds than this is said to be delayed.
@@ -85,7 +85,7 @@ impl<'a> Steps<'a> {
             trace,
             starts,
             focus,
-            because: &[],
+            because: Vec::new(),
             breach: None,
             max_latency_us,
             shows_all_writes: true,
@@ -109,7 +109,7 @@ impl<'a> Steps<'a> {
             0 => format!("{needed}, and no other message arrives"),
             more => format!("{needed}; the log's upkeep takes {}", plural(more, "more step")),
         };
-        let nodes = run.nodes_of(self.focus.iter().chain(self.because).copied(), &[]);
+        let nodes = run.nodes_of(self.focus.iter().chain(&self.because).copied(), &[]);
         let state = self.focus.map_or_else(Text::default, |focus| states_of(&run, focus, &nodes, width));
         let events_of = |row: &Vec<usize>| row.iter().flat_map(|step| run.steps[*step].events.clone()).collect();
         let events = sheet.rows.iter().map(events_of).collect();

@@ -52,10 +52,10 @@ pub fn with_causes(violation: Violation, trip: &Trip, history: &[Seen<'_, Agency
     events.chain(answer(trip.id, history).map(|observed| observed.event)).fold(violation, Violation::because)
 }
 
-/// The trip with this id, as its client asked for it.
-pub fn request<'a>(id: u64, history: &[Seen<'a, Agency>]) -> Option<&'a Trip> {
+/// The trip that a violation is about, as its client asked for it.
+pub fn trip_of<'a>(violation: &Violation, history: &[Seen<'a, Agency>]) -> Option<&'a Trip> {
     history.iter().find_map(|observed| match observed.fact {
-        Fact::Request(Either::First(trip)) if trip.id == id => Some(trip),
+        Fact::Request(Either::First(trip)) if violation.is_about(trip.id) => Some(trip),
         _ => None,
     })
 }

@@ -13,7 +13,7 @@ use harness::processes::{Fact, Monitor, Seen};
 use harness::{Either, NodeId};
 use render::explain::{plural, thousands};
 
-use super::causes::{request, with_causes};
+use super::causes::{trip_of, with_causes};
 use super::titles::{ANSWERS, ENDS, KEEPS_CALLS, ONCE, ORDER, OWN_SERVICE, PIVOT};
 use crate::saga::calls::Action;
 use crate::saga::contract::{Answer, END_MS, Journal, Leg, Outcome, Service, Trip};
@@ -121,76 +121,13 @@ pub struct Ledger {
     interrupted_guards: BTreeSet<NodeId>,
 }
 
-/// A violation, and the id of the trip that it is about.
-struct TripViolation {
-    trip: u64,
-    violation: Violation,
-}
-
 /// Attaches the id of a trip to a violation.
-fn about(trip: u64) -> impl FnOnce(Violation) -> TripViolation {
-    move |violation| TripViolation { trip, violation }
+fn about(trip: u64) -> impl FnOnce(Violation) -> Violation {
+    move |violation| violation.with_subject(trip)
 }
 
 impl Monitor<Agency> for Ledger {
     fn see(&mut self, node: NodeId, fact: &Fact<Agency>) -> Verdict {
-        self.record(node, fact).map_err(|violation| violation.violation)
-    }
-
-    fn settled(&self) -> Verdict {
-        self.all_have_ended().map_err(|violation| violation.violation)
-    }
-
-    fn explain(violation: Violation, history: &[Seen<'_, Agency>]) -> Violation {
-        let Some(trip) = trip_of(&violation, history).and_then(|id| request(id, history)) else { return violation };
-        with_causes(violation, trip, history)
-    }
-
-    fn blamed(&self) -> Option<NodeId> {
-        self.trips.values().find_map(TripState::unfinished).map(|(node, _)| node)
-    }
-}
-
-/// The id of the trip that a violation is about. A violation has no room for it, so the facts are judged again, by the
-/// one property that the violation belongs to.
-fn trip_of(violation: &Violation, history: &[Seen<'_, Agency>]) -> Option<u64> {
-    let (last, earlier) = history.split_last()?;
-    let mut ledger = Ledger::new(&[]);
-    earlier.iter().try_for_each(|observed| ledger.see(observed.node, observed.fact)).ok()?;
-    ledger.properties = match violation.promise {
-        Some(ORDER) => &[Property::Order],
-        Some(PIVOT) => &[Property::Pivot],
-        Some(ANSWERS) => &[Property::Truth],
-        Some(ENDS) => &[Property::End],
-        Some(ONCE | KEEPS_CALLS | OWN_SERVICE) => &[Property::Once],
-        // A search has violations of its own, such as a run that never ends.
-        _ => return None,
-    };
-    let violation = ledger.record(last.node, last.fact).and_then(|()| ledger.all_have_ended()).err()?;
-    Some(violation.trip)
-}
-
-/// The description of a trip that has ended, for a violation's expectation.
-pub const ENDED: &str = "the client has a response, and either all legs are booked or all booked legs are cancelled";
-
-impl Ledger {
-    /// An agency in which nothing has happened yet, to be judged by these properties.
-    pub fn new(properties: &'static [Property]) -> Self {
-        Ledger { properties, trips: BTreeMap::new(), journals: BTreeMap::new(), interrupted_guards: BTreeSet::new() }
-    }
-
-    /// Whether the service of a leg has shown all the calls that it has carried out. If not, a booking or cancellation
-    /// that seems to be missing may be on the guard's disk, and is no violation yet.
-    pub fn is_up_to_date(&self, leg: &Leg) -> bool {
-        !self.interrupted_guards.contains(&leg.guard)
-    }
-
-    fn checks(&self, property: Property) -> bool {
-        self.properties.contains(&property)
-    }
-
-    /// Records a fact.
-    fn record(&mut self, node: NodeId, fact: &Fact<Agency>) -> Result<(), TripViolation> {
         match fact {
             Fact::Request(Either::First(trip)) => {
                 let counts = vec![Counts::default(); trip.legs.len()];
@@ -210,8 +147,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Checks that every trip has ended, if that is judged.
-    fn all_have_ended(&self) -> Result<(), TripViolation> {
+    fn settled(&self) -> Verdict {
         if !self.checks(Property::End) {
             return Ok(());
         }
@@ -223,7 +159,36 @@ impl Ledger {
         let end_ms = thousands(END_MS);
         let violation =
             state.violation(ENDS, format!("trip {id} has not ended after {end_ms} ms without a fault: {why}"), ENDED);
-        Err(TripViolation { trip: id, violation: violation.about([node]) })
+        Err(violation.about([node]).with_subject(id))
+    }
+
+    fn explain(violation: Violation, history: &[Seen<'_, Agency>]) -> Violation {
+        let Some(trip) = trip_of(&violation, history) else { return violation };
+        with_causes(violation, trip, history)
+    }
+
+    fn blamed(&self) -> Option<NodeId> {
+        self.trips.values().find_map(TripState::unfinished).map(|(node, _)| node)
+    }
+}
+
+/// The description of a trip that has ended, for a violation's expectation.
+pub const ENDED: &str = "the client has a response, and either all legs are booked or all booked legs are cancelled";
+
+impl Ledger {
+    /// An agency in which nothing has happened yet, to be judged by these properties.
+    pub fn new(properties: &'static [Property]) -> Self {
+        Ledger { properties, trips: BTreeMap::new(), journals: BTreeMap::new(), interrupted_guards: BTreeSet::new() }
+    }
+
+    /// Whether the service of a leg has shown all the calls that it has carried out. If not, a booking or cancellation
+    /// that seems to be missing may be on the guard's disk, and is no violation yet.
+    pub fn is_up_to_date(&self, leg: &Leg) -> bool {
+        !self.interrupted_guards.contains(&leg.guard)
+    }
+
+    fn checks(&self, property: Property) -> bool {
+        self.properties.contains(&property)
     }
 
     /// Records an answer.
@@ -249,7 +214,7 @@ impl Ledger {
     }
 
     /// Records the journal that a guard shows: first the calls that it has lost, and then the new ones.
-    fn record_journal(&mut self, guard: NodeId, now: &Journal) -> Result<(), TripViolation> {
+    fn record_journal(&mut self, guard: NodeId, now: &Journal) -> Verdict {
         let before = self.journals.insert(guard, now.clone()).unwrap_or_default();
         let kept = before.calls().iter().zip(now.calls()).take_while(|(old, new)| old == new).count();
         for (action, leg) in &before.calls()[kept..] {
@@ -263,7 +228,7 @@ impl Ledger {
                 let violation =
                     Violation::of(KEEPS_CALLS, happened, "a service keeps every call that it has shown", actual)
                         .about([guard]);
-                return Err(TripViolation { trip: leg.trip, violation: violation.by_fine_print("Shown calls") });
+                return Err(violation.by_fine_print("Shown calls").with_subject(leg.trip));
             }
             if let Some(count) = self.counter_mut(guard, *action, leg) {
                 *count -= 1;
@@ -401,7 +366,7 @@ mod tests {
         let blamed = |properties| {
             let mut ledger = Ledger::new(properties);
             let verdict = history.iter().try_for_each(|observed| ledger.see(observed.node, observed.fact));
-            trip_of(&verdict.and_then(|()| ledger.settled()).unwrap_err(), &history)
+            trip_of(&verdict.and_then(|()| ledger.settled()).unwrap_err(), &history).map(|trip| trip.id)
         };
         assert_eq!(blamed(ALL), Some(1));
         assert_eq!(blamed(&[Property::Once]), Some(2));

@@ -53,7 +53,7 @@ fn each_bug_is_found_with_the_default_seed() {
 }
 
 #[test]
-#[ignore = "push tier: makes all runs of each protocol"]
+#[ignore = "full tier: makes all runs of each protocol"]
 fn each_corrected_version_passes() {
     cases().chain(UNTUNED).for_each(|case| (case.check)(false, DEFAULT_SEED));
 }

@@ -89,7 +89,7 @@ fn on_a_phone_all_captions_are_listed_and_the_controls_cover_neither_the_top_nor
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn insets_stand_on_the_lines_in_their_colours_and_arrows_show_what_became_of_a_message() {
     let browser = Browser::start();
     // Without a compiler, so that no puzzle is built.

@@ -21,7 +21,7 @@ pub fn present(browser: &Browser, book: &str, page: &str) {
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn every_plan_is_a_lecture_whose_slides_fit_and_can_be_read() {
     let browser = Browser::start();
     let book = Served::start(&[], &[]);
@@ -73,7 +73,7 @@ fn a_clicker_reveals_an_answer_before_it_turns_the_slide_and_paper_has_all_answe
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn an_example_fills_the_screen_from_its_question_to_its_answer_and_never_shrinks() {
     let browser = Browser::start();
     let book = Served::start(&[], &[]);
@@ -102,7 +102,7 @@ fn an_example_fills_the_screen_from_its_question_to_its_answer_and_never_shrinks
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn an_example_begins_with_the_recorded_states_of_its_nodes_before_its_first_event() {
     let browser = Browser::start();
     let book = Served::start(&[], &[]);

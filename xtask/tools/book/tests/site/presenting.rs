@@ -72,7 +72,7 @@ fn what_is_too_long_for_a_slide_goes_on_to_further_ones_and_pictures_cover_nothi
 }
 
 #[test]
-#[ignore = "push tier: compiles the nodes of a lesson, and needs Chromium"]
+#[ignore = "full tier: compiles the nodes of a lesson, and needs Chromium"]
 fn a_clicker_steps_through_the_solution_of_a_puzzle_and_works_while_it_has_the_focus() {
     let browser = Browser::start();
     let book = Served::start(&[], &[]);

@@ -46,7 +46,7 @@ fn play_in_frame(browser: &Browser, frame: &str, css: &str) {
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn scrolling_past_puzzles_compiles_nothing_until_the_reader_asks_to_play() {
     let browser = Browser::start();
     let scratch = Scratch::new("only-scrolled");
@@ -98,7 +98,7 @@ fn the_plain_book_runs_its_nodes_without_webassembly_and_a_puzzle_is_solved() {
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn an_example_is_drawn_and_shows_every_message_without_a_compiler() {
     let browser = Browser::start();
     let scratch = Scratch::new("no-compiler");
@@ -122,7 +122,7 @@ fn an_example_is_drawn_and_shows_every_message_without_a_compiler() {
 }
 
 #[test]
-#[ignore = "push tier: compiles the nodes of a lesson, and needs Chromium"]
+#[ignore = "full tier: compiles the nodes of a lesson, and needs Chromium"]
 fn a_box_shows_its_text_while_the_server_is_down_and_goes_on_when_it_is_back() {
     let browser = Browser::start();
     let book = Served::start(&[], &[]);
@@ -191,7 +191,7 @@ fn solved_puzzles_follow_the_reader_from_port_to_port() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "push tier: needs Chromium"]
+#[ignore = "full tier: needs Chromium"]
 fn a_box_shows_that_it_is_being_compiled_and_then_why_that_has_failed() {
     use std::os::unix::fs::PermissionsExt;
 

@@ -63,7 +63,7 @@ fn a_debug_that_panics_or_floods_costs_only_its_value() {
 }
 
 #[test]
-#[ignore = "push tier: compiles an exercise several times"]
+#[ignore = "full tier: compiles an exercise several times"]
 fn a_debug_that_hangs_or_changes_the_run_costs_the_values_and_the_page_says_so() {
     for (name, body) in [("debug-hangs", "loop {}"), ("debug-changes", "self.0.set(1); Ok(())")] {
         let code = with_debug(name, body);

@@ -17,7 +17,7 @@ fn assert_has_no_warning(browser: &Browser) {
 }
 
 #[test]
-#[ignore = "push tier: needs Chromium and axe-core"]
+#[ignore = "full tier: needs Chromium and axe-core"]
 fn an_open_page_says_that_it_was_replaced_or_removed_and_a_mailed_one_does_not() {
     let planted = Planted::new("page-outdated", ID, &[DEAF]);
     let browser = Browser::start();
